@@ -45,6 +45,20 @@ describe('one run message by message', () => {
   })
 
   test.each([
+    ['--seed 24', 'no crashes', '1,000 of 1,000 nodes have the rumor after 11 rounds (22 sends'],
+    ['--crash 30%', '300 nodes crashed', '700 of 700 living nodes have'],
+    ['--crash 30% --spare-node 999', '299 nodes crashed', '701 of 701 living nodes have'],
+    ['--crash-node 0@6', '1 node crashed', '999 of 999 living nodes have'],
+  ])('with %s names the crashes, and counts the living nodes', async (words, crashes, verdict) => {
+    const { out } = await ask(`--trace ${words}`)
+    expect(out).toContain(`no loss, ${crashes};`)
+    expect(out).toContain(verdict)
+  })
+
+  test.each([
+    ['--trace --crash-node 1000@1', /--crash-node: a whole number from 0 to 999 expected/],
+    ['--trace --spare-node 1000', /--spare-node: a whole number from 0 to 999 expected/],
+    ['--crash-node 0@6', /only with --trace/],
     ['--trace --protocol pull', /others ask/],
     ['--trace --nodes 20000', /at most 10000 nodes/],
     ['--trace --crash-node 7', /--crash-node: a node and a number of sends expected, got 7/],

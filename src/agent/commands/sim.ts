@@ -18,7 +18,7 @@ import { type Asked, askedOf } from '../sim/scenario-flags.ts'
 import { counted } from '../sim/scenario-text.ts'
 import { simAnswer, simReport } from '../sim/sim-answer.ts'
 import { drawSim } from '../sim/sim-pictures.ts'
-import { traceAnswer } from '../sim/trace-answer.ts'
+import { refuseTraceFlags, traceAnswer } from '../sim/trace-answer.ts'
 
 const DEFAULTS = { protocol: 'push', nodes: 1000, runs: 500, command: 'sim' } as const
 
@@ -29,6 +29,7 @@ export const sim: RunCommand = async (context) => {
     context.print.answer(traceAnswer(asked, context.flags, context.print))
     return exits.done
   }
+  refuseTraceFlags(context.flags)
   const outputs = outputsOf(context, simCharts)
   return await withStage(context, (stage) => simulate(stage, asked, outputs))
 }

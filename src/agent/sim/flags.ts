@@ -202,6 +202,11 @@ export const simFlags: readonly FlagRow[] = [
     help: 'with --trace: this node crashes after this number of sends; 0 is the source',
     repeats: true,
   },
+  {
+    flags: '--spare-node <node>',
+    help: 'with --trace: this node stays up, although --crash includes it',
+    repeats: true,
+  },
   workersFlag,
   ...fileFlags(simCharts),
 ]

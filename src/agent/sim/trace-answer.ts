@@ -3,8 +3,10 @@
 
 import {
   type Crash,
+  countText,
   FATE,
   isTraced,
+  parseCrash,
   TRACED_NODES_MAX,
   type TracedRun,
   traceRun,
@@ -14,6 +16,7 @@ import { CommandError, exits } from '../contract.ts'
 import type { Answer, Printer } from '../terminal/printer.ts'
 import type { Table } from '../terminal/table.ts'
 import { visible } from '../terminal/text.ts'
+import { numberOf, wholeNumber } from './flag-values.ts'
 import type { Asked } from './scenario-flags.ts'
 import { conditionsOf, counted, titleOf } from './scenario-text.ts'
 
@@ -29,39 +32,56 @@ export function traceAnswer(asked: Asked, flags: Flags, print: Printer): Answer 
     const message = `--trace: at most ${TRACED_NODES_MAX} nodes expected`
     throw new CommandError(exits.usage, message, 'without --trace the limit is 20000000')
   }
+  const nodes = [0, scenario.nodes - 1] as const
   const crashes = listFlag(flags, 'crashNode').map(crashOf)
-  const run = traceRun({ ...scenario, protocol }, { seed, crashes })
+  for (const { node } of crashes) wholeNumber('--crash-node', node, nodes)
+  const spared = listFlag(flags, 'spareNode').map((text) =>
+    wholeNumber('--spare-node', numberOf('--spare-node', text), nodes),
+  )
+  const run = traceRun({ ...scenario, protocol }, { seed, crashes, spared })
+  const figures = figuresOf(run)
   const rounds = roundRows(run)
   return {
     kind: 'TracedRun',
-    body: { scenario, seed, crashes, ...figuresOf(run), byRound: rounds },
+    body: { scenario, seed, crashes, spared, ...figures, byRound: rounds },
     items: { kind: 'TracedMessage', rows: messageRows(run) },
     csv: tableOf(rounds),
     text: () => {
       print.prose(titleOf(asked.plan), 'bold')
-      print.prose(`${conditionsOf(asked.plan)}; one run, seed ${seed}, message by message`)
+      const conditions = conditionsOf({ ...asked.plan, alive: figures.alive })
+      print.prose(`${conditions}; one run, seed ${seed}, message by message`)
       print.line()
       print.table(tableOf(rounds))
       print.line()
-      print.prose(verdictOf(run))
+      print.prose(verdictOf(figures))
+      if (run.lists.isCut) print.prose('The run was stopped at the limit on messages of --trace.')
     },
   }
 }
 
+/** Throws exit 2 for a flag that has no effect without `--trace`. */
+export function refuseTraceFlags(flags: Flags): void {
+  if (listFlag(flags, 'crashNode').length + listFlag(flags, 'spareNode').length === 0) return
+  const message = '--crash-node and --spare-node work only with --trace'
+  throw new CommandError(exits.usage, message, 'for example: hearsay sim --trace --crash-node 0@6')
+}
+
 /** Parses `17@6`: node 17 crashes once every node that has news to send has sent 6 messages. */
 function crashOf(text: string): Crash {
-  const [, node, afterStep] = /^(\d{1,5})@(\d{1,7})$/.exec(text) ?? []
-  if (node !== undefined && afterStep !== undefined) {
-    return { node: Number(node), afterStep: Number(afterStep) }
-  }
+  const crash = parseCrash(text)
+  if (crash !== undefined) return crash
   const message = `--crash-node: a node and a number of sends expected, got ${visible(text)}`
   throw new CommandError(exits.usage, message, 'for example: hearsay sim --trace --crash-node 0@6')
 }
 
 function figuresOf(run: TracedRun) {
+  const { alive, knowing } = run.livingAfter(run.steps)
   return {
     nodes: run.nodes,
+    alive,
+    /** Includes nodes that crashed after they had received the rumor. */
     informed: run.knowingAfter(run.steps),
+    informedAlive: knowing,
     rounds: run.rounds,
     /** Length of the run: the messages of a node that sends without a pause from start to end. */
     sendsInARow: run.steps,
@@ -100,8 +120,10 @@ function messageRows(run: TracedRun) {
   return rows
 }
 
-function verdictOf(run: TracedRun): string {
-  const { informed, sendsInARow, messages, busiest } = figuresOf(run)
-  const total = `${counted(messages, 'message')} in total, ${busiest} from the busiest node`
-  return `${informed} of ${counted(run.nodes, 'node')} have the rumor after ${counted(sendsInARow, 'consecutive send')}; ${total}.`
+function verdictOf(figures: ReturnType<typeof figuresOf>): string {
+  const { nodes, alive, informedAlive, rounds, sendsInARow, messages, busiest } = figures
+  const reach = `${countText(informedAlive)} of ${counted(alive, alive < nodes ? 'living node' : 'node')}`
+  const length = `${counted(rounds, 'round')} (${counted(sendsInARow, 'send')} in a row)`
+  const total = `${counted(messages, 'message')} in total, ${countText(busiest)} from the busiest node`
+  return `${reach} ${informedAlive === 1 ? 'has' : 'have'} the rumor after ${length}; ${total}.`
 }

@@ -11,7 +11,7 @@ import { targetsOf } from '../rounds/targets.ts'
 import { Chances } from './hashed-random.ts'
 
 export interface Habit {
-  /** The targets of `node` in this round, in order; empty if it has finished. */
+  /** The targets of `node` in this round, in order; empty if it has finished for good. */
   tells(node: number): readonly number[]
   /** Called when a copy reaches `node`, which already knew. */
   echo(node: number): void

@@ -16,14 +16,22 @@ export interface TracedScenario extends SpreadScenario {
 
 export interface TraceOptions {
   readonly seed: number
-  /** Nodes that crash during the run, each after a step. */
+  /** Nodes that crash during the run, each after a step. A node's earliest crash counts. */
   readonly crashes?: readonly Crash[]
+  /** Nodes that start alive, although the scenario's share of crashed nodes includes them. */
+  readonly spared?: readonly number[]
 }
 
 /** A node that crashes after a step of the run. */
 export interface Crash {
   readonly node: number
   readonly afterStep: number
+}
+
+/** Parses `17@6`: node 17 crashes after step 6. Undefined if the text has another form. */
+export function parseCrash(text: string): Crash | undefined {
+  const [, node, afterStep] = /^(\d{1,5})@(\d{1,7})$/.exec(text) ?? []
+  return node === undefined ? undefined : { node: Number(node), afterStep: Number(afterStep) }
 }
 
 /** Most nodes of a traced run. A page or a terminal could not show the messages of more. */
@@ -54,7 +62,7 @@ export function traceRun(scenario: TracedScenario, options: TraceOptions): Trace
 /** The same, but yields every few thousand messages, so that a page stays responsive. */
 export function traceRunInSteps(
   scenario: TracedScenario,
-  { seed, crashes = [] }: TraceOptions,
+  options: TraceOptions,
 ): Generator<void, TracedRun> {
   const plan = planOf(scenario)
   if (plan.nodes > TRACED_NODES_MAX) {
@@ -63,7 +71,21 @@ export function traceRunInSteps(
       problems: [problem],
     })
   }
-  return new Trace(plan, scenario.protocol, seed, crashes).play()
+  return new Trace(plan, scenario.protocol, options).play()
+}
+
+/** Returns the step after which each node crashes, −1 for never. */
+function crashSteps(
+  { nodes, alive }: Plan,
+  { crashes = [], spared = [] }: TraceOptions,
+): Int32Array {
+  const crashedAt = new Int32Array(nodes).fill(-1).fill(0, alive)
+  for (const node of spared) crashedAt[node] = -1
+  for (const { node, afterStep } of crashes) {
+    const before = crashedAt[node] ?? -1
+    if (before === -1 || afterStep < before) crashedAt[node] = afterStep
+  }
+  return crashedAt
 }
 
 class Trace {
@@ -79,12 +101,14 @@ class Trace {
   #sent = 0
   readonly #stepStarts: number[] = [0]
   readonly #roundEnds: number[] = [0]
-  readonly #heard: number[] = [0]
+  /** The nodes that know and have not finished sending, in the order in which they heard. */
+  #senders: number[] = [0]
   readonly #heardAt: Int32Array
   readonly #heardFrom: Int32Array
   readonly #crashedAt: Int32Array
 
-  constructor(plan: Plan, protocol: TracedProtocol, seed: number, crashes: readonly Crash[]) {
+  constructor(plan: Plan, protocol: TracedProtocol, options: TraceOptions) {
+    const { seed } = options
     this.#plan = plan
     this.#seed = seed
     const draws = new Draws(seed)
@@ -93,12 +117,8 @@ class Trace {
     this.#lossThreshold = thresholdOf(plan.loss)
     this.#heardAt = new Int32Array(plan.nodes).fill(-1)
     this.#heardFrom = new Int32Array(plan.nodes).fill(-1)
-    this.#crashedAt = new Int32Array(plan.nodes).fill(-1)
-    this.#crashedAt.fill(0, plan.alive)
+    this.#crashedAt = crashSteps(plan, options)
     this.#heardAt[0] = 0
-    for (const { node, afterStep } of crashes) {
-      if (node < plan.alive) this.#crashedAt[node] = afterStep
-    }
   }
 
   *play(): Generator<void, TracedRun> {
@@ -138,12 +158,13 @@ class Trace {
 
   /** Nodes that knew at the start of the round send one message in each step; false if none can. */
   *#playRound(): Generator<void, boolean> {
-    const senders = this.#heard.filter((node) => !this.#hasCrashed(node))
+    const senders = this.#senders.filter((node) => !this.#hasCrashed(node))
     const lists: (readonly number[])[] = []
     for (const node of senders) {
       lists.push(this.#habit.tells(node))
       if (lists.length % NODES_AT_ONCE === 0) yield
     }
+    this.#senders = senders.filter((_, at) => lists[at]?.length !== 0)
     const before = this.#steps
     for (let copy = 0; !this.#isFull; copy++) {
       const sent = this.#sent
@@ -176,7 +197,7 @@ class Trace {
     if (fate !== FATE.news) return
     this.#heardAt[to] = step
     this.#heardFrom[to] = from
-    this.#heard.push(to)
+    this.#senders.push(to)
   }
 
   #makeRoom(): void {

@@ -56,13 +56,22 @@ export interface Senders {
 export class TracedRun {
   readonly lists: TracedLists
   readonly #knowing: Int32Array
+  readonly #crashed: Int32Array
+  readonly #crashedKnowing: Int32Array
   /** The message indexes of all nodes in one list, and the start of each node's part. */
   readonly #sentBy: Int32Array
   readonly #sentStarts: Int32Array
 
   constructor(lists: TracedLists, senders: Senders = toTheEnd(indexSenders(lists))) {
     this.lists = lists
-    this.#knowing = countKnowing(lists)
+    const { heardAt, crashedAt } = lists
+    const bothAt = crashedAt.map((at, node) => {
+      const heard = heardAt[node] ?? -1
+      return at === -1 || heard === -1 ? -1 : Math.max(at, heard)
+    })
+    this.#knowing = countByStep(heardAt, this.steps)
+    this.#crashed = countByStep(crashedAt, this.steps)
+    this.#crashedKnowing = countByStep(bothAt, this.steps)
     this.#sentStarts = senders.starts
     this.#sentBy = senders.sorted
   }
@@ -90,12 +99,21 @@ export class TracedRun {
     return this.#knowing[this.#clamp(step)] ?? 0
   }
 
+  /** Number of nodes that are up after a step, and of those among them that know. */
+  livingAfter(step: number): { readonly alive: number; readonly knowing: number } {
+    const at = this.#clamp(step)
+    return {
+      alive: this.nodes - (this.#crashed[at] ?? 0),
+      knowing: this.knowingAfter(at) - (this.#crashedKnowing[at] ?? 0),
+    }
+  }
+
   /** The first step after which all living nodes know; undefined if they never do. */
   get allKnowAfter(): number | undefined {
-    const { heardAt, crashedAt } = this.lists
+    const { heardAt } = this.lists
     let last = 0
     for (let node = 0; node < this.nodes; node++) {
-      if (crashedAt[node] !== -1 && heardAt[node] === -1) continue
+      if (this.hasCrashed(node, this.steps) && heardAt[node] === -1) continue
       if (heardAt[node] === -1) return undefined
       last = Math.max(last, heardAt[node] as number)
     }
@@ -166,13 +184,14 @@ export class TracedRun {
   }
 }
 
-function countKnowing({ heardAt, stepStarts }: TracedLists): Int32Array {
-  const knowing = new Int32Array(stepStarts.length)
-  for (const at of heardAt) if (at !== -1) knowing[at] = (knowing[at] ?? 0) + 1
-  for (let step = 1; step < knowing.length; step++) {
-    knowing[step] = (knowing[step] ?? 0) + (knowing[step - 1] ?? 0)
+/** Returns for each step how many of the moments lie at or before it; −1 is never. */
+function countByStep(moments: Int32Array, steps: number): Int32Array {
+  const counts = new Int32Array(steps + 1)
+  for (const at of moments) if (at !== -1 && at <= steps) counts[at] = (counts[at] ?? 0) + 1
+  for (let step = 1; step <= steps; step++) {
+    counts[step] = (counts[step] ?? 0) + (counts[step - 1] ?? 0)
   }
-  return knowing
+  return counts
 }
 
 /** Groups the indexes of the messages by sender, in order. Yields after each step of the run. */

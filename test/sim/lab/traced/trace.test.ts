@@ -1,7 +1,7 @@
 // Tests runs with all their messages: the figures are consistent, the spread follows the exact
 // distribution, and faults only remove messages.
 
-import { describe, expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import { exactSpread } from '../../../../src/sim/index.ts'
 import { habits, type TracedProtocol } from '../../../../src/sim/lab/traced/targets.ts'
 import { traceRun, traceRunInSteps } from '../../../../src/sim/lab/traced/trace.ts'
@@ -87,6 +87,47 @@ test('a crash of the source ends a direct broadcast, but not gossip', () => {
   expect([direct.steps, direct.knowingAfter(6), direct.allKnowAfter]).toEqual([6, 7, undefined])
   const gossip = traceRun({ protocol: 'push', nodes: 100 }, { seed: 1, crashes })
   expect(gossip.knowingAfter(gossip.steps)).toBe(100)
+})
+
+test('the counts of living nodes agree with the single nodes after every step', () => {
+  const crashes = [0, 3, 7, 90].map((node, at) => ({ node, afterStep: 3 + 4 * at }))
+  const run = traceRun({ protocol: 'push', nodes: 100, crash: 0.3 }, { seed: 1, crashes })
+  for (let step = 0; step <= run.steps; step++) {
+    const alive = [...Array(100).keys()].filter((node) => !run.hasCrashed(node, step))
+    const knowing = alive.filter((node) => run.hasHeard(node, step)).length
+    expect(run.livingAfter(step)).toEqual({ alive: alive.length, knowing })
+  }
+})
+
+test('a spared node starts alive, and a node crashes once, at the earliest of its crashes', () => {
+  const crashes = [4, 9].map((afterStep) => ({ node: 0, afterStep }))
+  const scenario = { protocol: 'push', nodes: 100, crash: 0.3 } as const
+  const { crashedAt, heardAt } = traceRun(scenario, { seed: 1, crashes, spared: [99] }).lists
+  expect([crashedAt[0], crashedAt[98], crashedAt[99]]).toEqual([4, 0, -1])
+  expect(heardAt[99]).toBeGreaterThan(0)
+})
+
+test('a node that would crash after the end of the run counts as missed', () => {
+  const crashes = [{ node: 1, afterStep: 500 }]
+  const run = traceRun({ protocol: 'direct', nodes: 2, loss: 1 }, { seed: 1, crashes })
+  expect(run.allKnowAfter).toBeUndefined()
+})
+
+test('a chain of 10,000 nodes asks each node twice for its targets, not in every round', () => {
+  const { tree } = habits
+  let asked = 0
+  const spy = vi.spyOn(habits, 'tree').mockImplementation((plan, draws) => {
+    const habit = tree(plan, draws)
+    const tells = (node: number): readonly number[] => {
+      asked++
+      return habit.tells(node)
+    }
+    return { ...habit, tells }
+  })
+  const run = traceRun({ protocol: 'tree', nodes: 10_000, fanout: 1 }, { seed: 1 })
+  spy.mockRestore()
+  expect([run.rounds, run.knowingAfter(run.steps)]).toEqual([9999, 10_000])
+  expect(asked).toBeLessThanOrEqual(20_000)
 })
 
 test('too many nodes for a trace are rejected with the limit', () => {
