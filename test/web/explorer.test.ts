@@ -1,10 +1,11 @@
 // The explorer in a real browser, served as `hearsay explore` serves it, and from disk.
 
 import { request } from 'node:http'
-import type { Browser, BrowserContextOptions, Page } from 'playwright-core'
+import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-core'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
 import { readPages } from '../../src/agent/http/pages.ts'
 import { type PageServer, servePages } from '../../src/agent/web/page-server.ts'
+import { traceRun } from '../../src/sim/lab/traced/trace.ts'
 import { startBrowser, violations } from './support/browser.ts'
 
 const BUILT = new URL('../../dist/web/', import.meta.url)
@@ -24,7 +25,8 @@ afterAll(async () => {
   await browser.close()
   await server.close()
 })
-afterEach(() => {
+afterEach(async () => {
+  for (const context of browser.contexts()) await context.close()
   expect(errors.splice(0)).toEqual([])
 })
 
@@ -47,7 +49,9 @@ describe('the race', () => {
     const page = await open()
     const headline = page.locator('#race h1')
     await headline.filter({ hasText: 'One node alone needs 999' }).waitFor({ timeout: 200_000 })
-    expect(await headline.textContent()).toContain('all 1000 know after 22 sends in a row')
+    expect(await headline.textContent()).toContain(
+      'all 1000 know after 11 rounds: 22 sends in a row',
+    )
     expect(await countsOf(page, '#race')).toEqual(['23 of 1000 know', '1000 of 1000 know'])
   })
 
@@ -83,7 +87,7 @@ describe('the race', () => {
   test('is a finished picture where no script runs', async () => {
     const page = await open({ javaScriptEnabled: false })
     expect(await page.locator('h1').textContent()).toContain(
-      '22 sends in a row. One node alone needs 999',
+      '11 rounds: 22 sends in a row. One node alone needs 999',
     )
     expect(await page.locator('svg path').count()).toBe(6)
   })
@@ -118,7 +122,46 @@ describe('the scenes below', () => {
     await page.getByRole('button', { name: 'Crash the source now' }).click()
     await page.locator('#break').getByText('The source is gone').waitFor()
     const [direct, gossip] = await countsOf(page, '#break')
-    expect([direct, gossip]).toEqual(['6 of 999 know', '999 of 999 know'])
+    expect([direct, gossip]).toEqual(['6 of 999 living nodes know', '999 of 999 living nodes know'])
+  })
+
+  test('the source crashes once, however often the button is pressed, and can return', async () => {
+    const page = await open({ reducedMotion: 'reduce' })
+    const scene = page.locator('#break')
+    const button = (name: string) => scene.getByRole('button', { name })
+    const link = async () => await scene.getByRole('link').getAttribute('href')
+    await button('Crash the source now').click()
+    await button('One round back').click()
+    await button('Crash the source now').press('Enter')
+    expect(await link()).toMatch(/seed=24&down=0@6$/)
+    expect(await button('Crash the source now').isDisabled()).toBe(true)
+    await scene.getByText('The source is down after 6 sends in a row.').waitFor()
+    await button('Undo the crash').click()
+    expect(await link()).toMatch(/seed=24$/)
+    expect(await countsOf(page, '#break')).toEqual(['23 of 1000 know', '1000 of 1000 know'])
+  })
+
+  test('crashed nodes have a legend, and do not count as missed', async () => {
+    const page = await open({ reducedMotion: 'reduce' })
+    await page.getByLabel('Nodes crashed').fill('30')
+    expect((await countsOf(page, '#break'))[1]).toBe('700 of 700 living nodes know')
+    expect(await page.locator('#break .legend').textContent()).toContain('crashed')
+  })
+
+  test('after a new random run, all scenes give the figures of that run', async () => {
+    const page = await open({ reducedMotion: 'reduce' })
+    await page.locator('#bill').waitFor()
+    // Seed 5 differs from the first race in its rounds and messages.
+    await page.evaluate('crypto.getRandomValues = (list) => list.fill(5)')
+    await page.getByRole('button', { name: 'New random run' }).click()
+    const run = traceRun({ protocol: 'push', nodes: 1000 }, { seed: 5 })
+    const messages = run.messagesAfter(run.steps)
+    expect(run.rounds).not.toBe(11)
+    expect(await page.locator('.honesty').textContent()).toContain(`${messages} messages`)
+    expect(await page.locator('#bill').textContent()).toContain(`${messages} messages`)
+    expect(await page.locator('#break').textContent()).toContain(`needs ${run.rounds} rounds`)
+    expect(await page.locator('.rounds li').count()).toBe(run.rounds + 1)
+    expect(await page.locator('.onward[href*="seed=5"]').count()).toBe(3)
   })
 
   test('the laboratory goes on with the run of a scene', async () => {
@@ -126,8 +169,52 @@ describe('the scenes below', () => {
     const scene = page.locator('#break')
     await scene.getByRole('button', { name: 'Crash the source now' }).click()
     await scene.getByRole('link', { name: 'Change this yourself' }).click()
-    await page.getByText('1000 of 1000 know').waitFor()
+    await page.getByText('999 of 999 living nodes know').waitFor()
     expect(await page.locator('.command code').textContent()).toContain('--crash-node 0@6')
+  })
+})
+
+describe('on a phone of 390 px', () => {
+  const viewport = { width: 390, height: 740 }
+  async function expectInView(element: Locator): Promise<void> {
+    const { y = Number.NaN, height = 0 } = (await element.boundingBox()) ?? {}
+    expect(y).toBeGreaterThanOrEqual(0)
+    expect(y + height).toBeLessThanOrEqual(viewport.height)
+  }
+
+  test.each(['1', '2', '3'])('the counts of fanout %s do not run together', async (fanout) => {
+    const page = await open({ viewport, reducedMotion: 'reduce' })
+    await page.locator('#count').getByRole('button', { name: fanout, exact: true }).click()
+    const touching = await page.evaluate(`[...document.querySelectorAll('.rounds li > *')]
+      .map((label) => {
+        const range = document.createRange()
+        range.selectNodeContents(label)
+        return [label.textContent, range.getBoundingClientRect()]
+      })
+      .filter(([, a], at, all) => a.width > 0 && all.slice(at + 1).some(([, b]) =>
+        b.top === a.top && b.left < a.right + 3))
+      .map(([text]) => text)`)
+    expect(touching).toEqual([])
+  })
+
+  test('the verdict on gossip is in view beside the slider that changes it', async () => {
+    const page = await open({ viewport, reducedMotion: 'reduce' })
+    await page.locator('#bill').waitFor()
+    await page.evaluate("document.getElementById('break').scrollIntoView()")
+    await page.getByLabel('Messages lost').fill('30')
+    await expectInView(page.getByText('rounds when nothing fails, and'))
+  })
+
+  test('the verdict on a killed member is in view, with its tile and the button', async () => {
+    const page = await open({ viewport, reducedMotion: 'reduce' })
+    await page.locator('#bill').waitFor()
+    await page.evaluate("document.getElementById('dead-or-slow').scrollIntoView()")
+    const kill = page.getByRole('button', { name: 'Kill one' })
+    await kill.click()
+    await expectInView(page.getByRole('heading', { name: 'its process is gone' }))
+    await expectInView(page.locator('.tile.failed'))
+    await expectInView(kill)
+    expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(viewport.width)
   })
 })
 
@@ -170,6 +257,35 @@ describe('dead, or just slow?', () => {
     await scene.getByRole('button', { name: 'Switch off a host' }).click()
     await scene.getByText('its host is down, or the network drops everything').waitFor()
     expect(await violations(page)).toEqual([])
+  })
+
+  test('no member can be broken during a cut, and again once the halves have met', async () => {
+    const page = await open()
+    const scene = page.locator('#dead-or-slow')
+    const button = (name: string) => scene.getByRole('button', { name })
+    await scene.scrollIntoViewIfNeeded()
+    await button('Cut the network in two').click()
+    await scene.locator('.tile.failed').nth(11).waitFor({ timeout: 200_000 })
+    for (const name of ['Kill one', 'Switch off a host', 'Freeze one']) {
+      expect(await button(name).isDisabled()).toBe(true)
+    }
+    await scene.getByText('Mend the network before you break a member.').waitFor()
+    await button('Mend the network').click()
+    await button('Kill one').click({ timeout: 200_000 })
+    await scene.getByText('is killed').waitFor()
+  })
+
+  test('every enabled click kills a member, and the last three stay', async () => {
+    const page = await open()
+    const scene = page.locator('#dead-or-slow')
+    const kill = scene.getByRole('button', { name: 'Kill one' })
+    await scene.scrollIntoViewIfNeeded()
+    for (let killed = 1; killed <= 9; killed++) {
+      await kill.click()
+      expect(await scene.getByText('really: crashed').count()).toBe(killed)
+    }
+    expect(await kill.isDisabled()).toBe(true)
+    await scene.getByText('Reload the page to start again.').waitFor()
   })
 
   test('a member that is frozen for five seconds answers: a false alarm', async () => {

@@ -9,7 +9,7 @@ import { startBrowser, violations } from './support/browser.ts'
 
 const PAGE = new URL('../../dist/web/laboratory.html', import.meta.url).href
 const HEARSAY = fileURLToPath(new URL('../../dist/agent/main.js', import.meta.url))
-const LINK = '#protocol=push&nodes=500&fanout=2&loss=20&crash=10&seed=7&down=0@4'
+const LINK = '#protocol=push&nodes=500&fanout=2&loss=20&crash=10&seed=7&up=499&down=0@4'
 
 let browser: Browser
 const errors: string[] = []
@@ -20,7 +20,8 @@ beforeAll(async () => {
 afterAll(async () => {
   await browser.close()
 })
-afterEach(() => {
+afterEach(async () => {
+  for (const context of browser.contexts()) await context.close()
   expect(errors.splice(0)).toEqual([])
 })
 
@@ -37,13 +38,20 @@ async function open(hash: string, options: BrowserContextOptions = {}): Promise<
   return page
 }
 
+async function selectSource(page: Page): Promise<void> {
+  await page.locator('.picker').press('Enter')
+  await page.getByRole('heading', { name: 'The source' }).waitFor()
+}
+
 test('a link gives the same figures in the browser and on the command line', async () => {
   const page = await open(LINK)
   const command = (await page.locator('.command code').textContent()) ?? ''
   const [, , ...words] = command.split(' ')
   const { stdout } = await promisify(execFile)('node', [HEARSAY, ...words, '-o', 'json'])
-  const { informed, rounds, sendsInARow, messages, busiest } = JSON.parse(stdout)
-  expect(await page.locator('.count').textContent()).toBe(`${informed} of 500 know`)
+  const { informedAlive, alive, rounds, sendsInARow, messages, busiest } = JSON.parse(stdout)
+  expect(await page.locator('.count').textContent()).toBe(
+    `${informedAlive} of ${alive} living nodes know`,
+  )
   expect(await page.locator('.bench p.faint').textContent()).toBe(
     `round ${rounds} of ${rounds}, ${sendsInARow} sends in a row, ${messages} messages in all, ${busiest} by the busiest node`,
   )
@@ -64,9 +72,102 @@ test('a node is chosen by keyboard, and its crash becomes part of the link', asy
   expect(await page.locator('.card').count()).toBe(0)
 })
 
-test('nonsense in a link takes defaults', async () => {
-  const page = await open('#protocol=x&nodes=-1&fanout=1e9&down=%3Cb%3E&seed=0x1')
+test('each bad value of a link has a message, until the settings change', async () => {
+  const page = await open('#nodes=50000&loss=100')
+  const messages = page.getByRole('alert').locator('p')
+  expect(await messages.allTextContents()).toEqual([
+    "The link's nodes=50000 is ignored: it must be a whole number from 2 to 10000.",
+    "The link's loss=100 is ignored: it must be a whole number from 0 to 90.",
+  ])
   expect(await page.locator('.count').textContent()).toBe('1000 of 1000 know')
+  expect(await violations(page)).toEqual([])
+  await page.goto(`${PAGE}#protocol=x&fanout=1e9&down=%3Cb%3E&down=7@1&up=5&seed=0x1&los=3&nodes=5`)
+  await page.getByText('5 of 5 know').waitFor()
+  expect((await messages.allTextContents()).map((text) => text.split(' ')[2])).toEqual(
+    'protocol=x fanout=1e9 down=<b> down=7@1 up=5 seed=0x1 los=3'.split(' '),
+  )
+  await page.getByLabel('Messages lost').fill('10')
+  expect(await messages.count()).toBe(0)
+})
+
+test('crashed nodes have a legend, and do not count as missed', async () => {
+  const page = await open('#crash=30')
+  expect(await page.locator('.count').textContent()).toBe('700 of 700 living nodes know')
+  expect(await page.locator('.legend').textContent()).toContain('crashed')
+})
+
+test('the card of a crashed node says that it is down, and brings it back', async () => {
+  const page = await open('#nodes=10&crash=30')
+  await selectSource(page)
+  await page.locator('.told li').filter({ hasText: 'is down' }).getByRole('button').first().click()
+  expect(await page.locator('.card').textContent()).toContain('It is down from the start.')
+  await page.getByRole('button', { name: 'Leave it up' }).click()
+  await page.getByText('8 of 8 living nodes know').waitFor()
+  expect(await page.locator('.card').textContent()).toMatch(/^Node \dIt heard in round/)
+  await page.getByRole('button', { name: 'Crash it here' }).click()
+  await page.getByText('7 of 7 living nodes know').waitFor()
+  await page.getByRole('button', { name: 'Leave it up' }).click()
+  await page.getByText('8 of 8 living nodes know').waitFor()
+  await page.reload()
+  await page.getByText('8 of 8 living nodes know').waitFor()
+})
+
+test('the card counts messages and their receivers separately', async () => {
+  const page = await open('#nodes=5&loss=70')
+  await selectSource(page)
+  expect(await page.locator('.card').textContent()).toContain('It sent 14 messages to 4 nodes')
+})
+
+test('"Copied" holds only for the command that was copied', async () => {
+  const page = await open('#nodes=50', { permissions: ['clipboard-read', 'clipboard-write'] })
+  await page.getByRole('button', { name: 'Copy' }).click()
+  await page.getByRole('button', { name: 'Copied' }).waitFor()
+  await page.getByLabel('Messages lost').fill('10')
+  expect(await page.locator('.command button').textContent()).toBe('Copy')
+})
+
+test('without a clipboard, "Copy" selects the command and says so', async () => {
+  const page = await open('#nodes=50')
+  await page.evaluate("Object.defineProperty(navigator, 'clipboard', { value: undefined })")
+  await page.getByRole('button', { name: 'Copy' }).click()
+  expect(await page.locator('.command button').textContent()).toBe('Selected: copy it by hand')
+  expect(await page.evaluate('String(getSelection())')).toMatch(/^npx hearsay sim .* --seed 24$/)
+})
+
+test('each arrow moves the marker off the large source, and the opposite one back', async () => {
+  const page = await open('')
+  const picker = page.locator('.picker')
+  const arrows = ['ArrowLeft', 'ArrowUp', 'ArrowRight', 'ArrowDown']
+  for (const [at, arrow] of arrows.entries()) {
+    await picker.press(arrow)
+    expect(await picker.getAttribute('aria-label')).toMatch(/Now at node \d+$/)
+    await picker.press(arrows[(at + 2) % 4] ?? '')
+    expect(await picker.getAttribute('aria-label')).toMatch(/Now at the source$/)
+  }
+})
+
+test('while a run is simulated, the page says so and the old run stands still', async () => {
+  const page = await open('#protocol=tree&fanout=1&nodes=100', { reducedMotion: 'no-preference' })
+  await page.getByRole('button', { name: 'Pause' }).waitFor()
+  // The work starts with the next frame, so this looks at the page before it can have ended.
+  const shown = await page.evaluate(`(async () => {
+    const nodes = document.querySelector('[type=range]')
+    nodes.value = nodes.max
+    nodes.dispatchEvent(new Event('input'))
+    await new Promise(requestAnimationFrame)
+    return ['[role=status]', 'button.main'].map((one) => document.querySelector(one)?.textContent)
+  })()`)
+  expect(shown).toEqual(['Simulating the run …', 'Play'])
+  await page.getByText('of 10000 know').waitFor()
+  expect(await page.getByRole('status').textContent()).toBe('')
+})
+
+test('a run without any message has no enabled button to play it', async () => {
+  const page = await open('#nodes=5&down=0@0')
+  expect(await page.getByRole('button', { name: 'Again' }).isDisabled()).toBe(true)
+  await page.getByText('As a table').click()
+  await page.locator('tbody tr').waitFor()
+  expect(await page.locator('tbody td').allTextContents()).toEqual(['0', '0', '0'])
 })
 
 test.each(['light', 'dark'] as const)('no accessibility rule is broken, %s', async (scheme) => {

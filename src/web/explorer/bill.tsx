@@ -1,10 +1,10 @@
 // Scene 5: what gossip costs, and how to see it with real processes.
 
 import { CommandLine } from './command-line.tsx'
-import { gossipRun, RACE_FANOUT, RACE_SEED } from './runs.ts'
+import { gossipRun, RACE_FANOUT } from './runs.ts'
 
 export function Bill() {
-  const run = gossipRun(RACE_SEED, RACE_FANOUT)
+  const run = gossipRun(RACE_FANOUT)
   return (
     <section class="scene" id="bill">
       <h2 class="title">What gossip costs</h2>

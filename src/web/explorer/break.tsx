@@ -3,11 +3,13 @@
 import { type Signal, useComputed, useSignal } from '@preact/signals'
 import { useCallback, useMemo, useRef } from 'preact/hooks'
 import type { TracedRun } from '../../sim/lab/traced/traced-run.ts'
-import { Player, wantsStillness } from '../picture/player.ts'
+import { Legend } from '../picture/legend.tsx'
+import { Player } from '../picture/player.ts'
+import { crashText, reachText } from '../picture/run-text.ts'
 import { RunView } from '../picture/run-view.tsx'
 import { Controls } from './controls.tsx'
 import { useFirstView } from './in-view.ts'
-import { crashesOf, directRun, gossipRun, type Mishaps, RACE_FANOUT, RACE_SEED } from './runs.ts'
+import { crashesOf, directRun, gossipRun, type Mishaps, RACE_FANOUT } from './runs.ts'
 import { ToLaboratory } from './to-laboratory.tsx'
 
 const STEP_MS = 450
@@ -23,27 +25,28 @@ export function Break() {
     crash: crash.value / 100,
     sourceDownAfter: sourceDownAfter.value,
   }))
-  const direct = useComputed(() => directRun(RACE_SEED, mishaps.value))
-  const gossip = useComputed(() => gossipRun(RACE_SEED, RACE_FANOUT, mishaps.value))
-  // The first run, before anything is broken.
-  const untroubledRounds = useMemo(() => gossip.peek().rounds, [gossip])
+  const direct = useComputed(() => directRun(mishaps.value))
+  const gossip = useComputed(() => gossipRun(RACE_FANOUT, mishaps.value))
   const player = useMemo(
     () => new Player({ last: () => gossip.peek().steps, stepMs: () => STEP_MS }),
     [gossip],
   )
   const root = useRef<HTMLDivElement>(null)
-  const start = useCallback(() => {
-    player.pause()
-    player.show(wantsStillness() ? gossip.peek().steps : 0)
-    player.play()
-  }, [player, gossip])
+  const start = useCallback(() => player.restart(), [player])
   useFirstView(root, start)
 
+  const isCrashed = sourceDownAfter.value !== undefined
   const crashSource = (): void => {
+    if (sourceDownAfter.peek() !== undefined) return
     const { steps } = player.moment
     const isUnderWay = steps > 0 && steps < gossip.peek().steps
     sourceDownAfter.value = isUnderWay ? steps : CRASH_AFTER
     if (!isUnderWay) start()
+  }
+  const undoCrash = (): void => {
+    if (sourceDownAfter.peek() === undefined) return
+    sourceDownAfter.value = undefined
+    start()
   }
   const change = (value: Signal<number>, to: number): void => {
     value.value = to
@@ -53,19 +56,25 @@ export function Break() {
     <section class="scene" id="break">
       <h2 class="title">Now break it</h2>
       <div class="mishaps">
-        <button type="button" class="danger" onClick={crashSource}>
-          Crash the source now
-        </button>
+        <div class="pair">
+          <button type="button" class="danger" aria-disabled={isCrashed} onClick={crashSource}>
+            Crash the source now
+          </button>
+          <button type="button" aria-disabled={!isCrashed} onClick={undoCrash}>
+            Undo the crash
+          </button>
+        </div>
         <Slider label="Messages lost" value={loss} max={60} onChange={change} />
         <Slider label="Nodes crashed" value={crash} max={60} onChange={change} />
       </div>
+      <p class="lead verdict" aria-live="polite">
+        {score(gossip.value)} {crashText(gossip.value, 0, 'The source')}
+      </p>
       <div class="sides" ref={root}>
         <Outcome title="One node tells everyone" run={direct.value} player={player} />
         <Outcome title="Everyone who knows tells two others" run={gossip.value} player={player} />
       </div>
-      <p class="lead" aria-live="polite">
-        {score(gossip.value, untroubledRounds)}
-      </p>
+      <Legend run={gossip.value} />
       <Controls player={player} run={gossip.value}>
         <ToLaboratory
           settings={{ loss: loss.value, crash: crash.value, crashes: crashesOf(mishaps.value) }}
@@ -110,34 +119,23 @@ function Outcome({
   readonly player: Player
 }) {
   const steps = player.steps.value
-  const { alive, knowing } = livingAfter(run, steps)
+  const { alive, knowing } = run.livingAfter(steps)
+  const reach = reachText(run, steps)
   const hasStopped = run.hasCrashed(0, steps) && run.steps <= steps && knowing < alive
   return (
     <div class="side">
       <h3>{title}</h3>
-      <RunView run={run} player={player} label={`${title}: ${knowing} of ${alive} know`} />
-      <p class="count">
-        {knowing} of {alive} know
-      </p>
+      <RunView run={run} player={player} label={`${title}: ${reach}`} />
+      <p class="count">{reach}</p>
       <p class="faint">{hasStopped ? 'The source is gone, and the news with it.' : '\u00a0'}</p>
     </div>
   )
 }
 
-/** Counts the nodes that are up after a step, and those among them that know the news. */
-function livingAfter(run: TracedRun, steps: number): { alive: number; knowing: number } {
-  let alive = 0
-  let knowing = 0
-  for (let node = 0; node < run.nodes; node++) {
-    if (run.hasCrashed(node, steps)) continue
-    alive++
-    if (run.hasHeard(node, steps)) knowing++
-  }
-  return { alive, knowing }
-}
-
-function score(run: TracedRun, untroubledRounds: number): string {
-  const before = `Gossip needs ${untroubledRounds} rounds when nothing fails`
+/** Compares a run with the same one without faults. */
+function score(run: TracedRun): string {
+  const calm = gossipRun(RACE_FANOUT)
+  const before = `Gossip needs ${calm.rounds} rounds when nothing fails`
   if (run.allKnowAfter === undefined) return `${before}. Now it ends before all know.`
-  return run.rounds === untroubledRounds ? `${before}.` : `${before}, and ${run.rounds} now.`
+  return run === calm ? `${before}.` : `${before}, and ${run.rounds} now.`
 }

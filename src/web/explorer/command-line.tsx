@@ -2,19 +2,25 @@
 
 import { useSignal } from '@preact/signals'
 import { Fragment } from 'preact'
+import { useRef } from 'preact/hooks'
 
 export function CommandLine({ text }: { readonly text: string }) {
-  const isCopied = useSignal(false)
+  const code = useRef<HTMLElement>(null)
+  /** The result of the last click. It holds only for the command that was shown then. */
+  const last = useSignal({ text: '', result: '' })
   const copy = async (): Promise<void> => {
-    // Without permission to use the clipboard, the text can still be selected.
-    isCopied.value = await navigator.clipboard.writeText(text).then(
-      () => true,
-      () => false,
-    )
+    try {
+      await navigator.clipboard.writeText(text)
+      last.value = { text, result: 'Copied' }
+    } catch {
+      // The browser refuses the clipboard, or has none on a page without HTTPS.
+      if (code.current !== null) getSelection()?.selectAllChildren(code.current)
+      last.value = { text, result: 'Selected: copy it by hand' }
+    }
   }
   return (
     <p class="command">
-      <code>
+      <code ref={code}>
         {text.split(' ').map((word, at) => (
           <Fragment key={at}>
             {at > 0 && ' '}
@@ -23,7 +29,7 @@ export function CommandLine({ text }: { readonly text: string }) {
         ))}
       </code>
       <button type="button" onClick={() => void copy()}>
-        {isCopied.value ? 'Copied' : 'Copy'}
+        {last.value.text === text ? last.value.result : 'Copy'}
       </button>
     </p>
   )

@@ -44,7 +44,7 @@ export function Controls({ player, run, onNewRun, children }: ControlsProps) {
         press(event, { ...steppers, Home: () => jump(0), End: () => jump(run.steps) })
       }
     >
-      <button type="button" class="main" onClick={toggle}>
+      <button type="button" class="main" onClick={toggle} aria-disabled={run.steps === 0}>
         {player.isPlaying.value ? 'Pause' : isOver ? 'Again' : 'Play'}
       </button>
       <button type="button" onClick={() => onRound(-1)} aria-disabled={steps === 0}>

@@ -8,17 +8,19 @@ import { Player, wantsStillness } from '../picture/player.ts'
 import { RunView } from '../picture/run-view.tsx'
 import { Choice } from './choice.tsx'
 import { useFirstView } from './in-view.ts'
-import { gossipRun, RACE_SEED } from './runs.ts'
+import { gossipRun } from './runs.ts'
 import { ToLaboratory } from './to-laboratory.tsx'
 
 const FANOUTS = [1, 2, 3] as const
 const GROWTH = { 1: 'doubles', 2: 'triples', 3: 'quadruples' } as const
 const ROUND_MS = 650
+/** With more rounds, a phone has no room for all counts in one line. */
+const ROUNDS_IN_ONE_LINE = 11
 
 export function Count() {
   const fanout = useSignal<1 | 2 | 3>(2)
   const isCounted = useSignal(wantsStillness())
-  const run = useComputed(() => gossipRun(RACE_SEED, fanout.value))
+  const run = useComputed(() => gossipRun(fanout.value))
   const player = useMemo(
     () => new Player({ last: () => run.peek().steps, stepMs: () => ROUND_MS / fanout.peek() }),
     [run, fanout],
@@ -33,9 +35,7 @@ export function Count() {
   const choose = (chosen: 1 | 2 | 3): void => {
     fanout.value = chosen
     isCounted.value = true
-    player.pause()
-    player.show(wantsStillness() ? run.peek().steps : 0)
-    player.play()
+    player.restart()
   }
   return (
     <section class="scene" id="count">
@@ -83,7 +83,7 @@ function heardByRound(run: TracedRun, steps: number): readonly number[] {
 function Rounds({ run, steps }: { readonly run: TracedRun; readonly steps: number }) {
   const counts = heardByRound(run, steps)
   return (
-    <ol class="rounds" aria-hidden="true">
+    <ol class={run.rounds > ROUNDS_IN_ONE_LINE ? 'rounds dense' : 'rounds'} aria-hidden="true">
       {Array.from({ length: run.rounds + 1 }, (_, round) => (
         <li key={round}>
           <strong>{counts[round] ?? '\u00a0'}</strong>

@@ -14,7 +14,7 @@ const FREEZE_SECONDS_MAX = 12
 export function DeadOrSlow() {
   const members = useSignal<LivingMembers | undefined>(undefined)
   const problem = useSignal('')
-  const seconds = useSignal(5)
+  const stage = useRef<HTMLDivElement>(null)
   const root = useRef<HTMLElement>(null)
   const begin = useCallback(() => {
     LivingMembers.start().then(
@@ -28,7 +28,6 @@ export function DeadOrSlow() {
   }, [members, problem])
   useFirstView(root, begin)
   const living = members.value
-  const isReady = living !== undefined
   return (
     <section class="scene" id="dead-or-slow" ref={root}>
       <h2 class="title">Dead, or just slow?</h2>
@@ -37,36 +36,21 @@ export function DeadOrSlow() {
         one that is only slow. {NAMES.length} members of hearsay run in this page, twice as fast as
         real time. Break something, and see what the others conclude.
       </p>
-      <div class="mishaps">
-        <button type="button" class="danger" disabled={!isReady} onClick={() => living?.kill()}>
-          Kill one
-        </button>
-        <button
-          type="button"
-          class="danger"
-          disabled={!isReady}
-          onClick={() => living?.switchOff()}
-        >
-          Switch off a host
-        </button>
-        <button
-          type="button"
-          disabled={!isReady}
-          onClick={() => living?.freeze(seconds.value * 1000)}
-        >
-          Freeze one for {seconds} s
-        </button>
-        <Duration seconds={seconds} />
-        <button type="button" disabled={!isReady} onClick={() => living?.cutOrMend()}>
-          {living?.isCut.value === true ? 'Mend the network' : 'Cut the network in two'}
-        </button>
+      <div class="stage" ref={stage}>
+        <Actions
+          living={living}
+          onAct={() => stage.current?.scrollIntoView({ block: 'nearest' })}
+        />
+        <p role="status">
+          {living?.sentence.value ?? (problem.value || 'The members start …')}{' '}
+          <span class="faint">{living?.obstacle.value}</span>
+        </p>
+        <ul class="tiles">
+          {(living?.standings.value ?? []).map((standing) => (
+            <Tile key={standing.name} standing={standing} />
+          ))}
+        </ul>
       </div>
-      <p role="status">{living?.sentence.value ?? (problem.value || 'The members start …')}</p>
-      <ul class="tiles">
-        {(living?.standings.value ?? []).map((standing) => (
-          <Tile key={standing.name} standing={standing} />
-        ))}
-      </ul>
       {living?.file.value !== undefined && (
         <div class="case">
           <CaseCard
@@ -77,6 +61,44 @@ export function DeadOrSlow() {
         </div>
       )}
     </section>
+  )
+}
+
+interface ActionsProps {
+  /** Undefined until the members have started. */
+  readonly living: LivingMembers | undefined
+  readonly onAct: () => void
+}
+
+/** The buttons. One without effect keeps the focus, but is shown and announced as disabled. */
+function Actions({ living, onAct }: ActionsProps) {
+  const seconds = useSignal(5)
+  const isBlocked = living?.obstacle.value !== undefined
+  const button = (act: (members: LivingMembers) => void, isOff: boolean) => ({
+    disabled: living === undefined,
+    'aria-disabled': isOff,
+    onClick: (): void => {
+      if (living === undefined || isOff) return
+      act(living)
+      onAct()
+    },
+  })
+  return (
+    <div class="mishaps">
+      <button type="button" class="danger" {...button((all) => all.kill(), isBlocked)}>
+        Kill one
+      </button>
+      <button type="button" class="danger" {...button((all) => all.switchOff(), isBlocked)}>
+        Switch off a host
+      </button>
+      <button type="button" {...button((all) => all.freeze(seconds.value * 1000), isBlocked)}>
+        Freeze one for {seconds} s
+      </button>
+      <Duration seconds={seconds} />
+      <button type="button" {...button((all) => all.cutOrMend(), false)}>
+        {living?.isCut.value === true ? 'Mend the network' : 'Cut the network in two'}
+      </button>
+    </div>
   )
 }
 

@@ -16,6 +16,10 @@ const SPEED = 2
 const FRAME_MS_MAX = 50
 /** How long to run after an action: by then all verdicts exist, and false ones are refuted. */
 const FOLLOWED_MS = 30_000
+/** So many healthy members are left alone, so that they can detect the failures. */
+const WITNESSES = 3
+
+const isWell = ({ state, seenAs }: Standing): boolean => state === 'runs' && seenAs.dead === 0
 
 export class LivingMembers {
   readonly #script: CoreScript
@@ -24,6 +28,7 @@ export class LivingMembers {
   readonly #sentence = signal(`All ${NAMES.length} are alive.`)
   readonly #file = signal<CaseFile | undefined>(undefined)
   readonly #isCut = signal(false)
+  readonly #obstacle = signal<string | undefined>(undefined)
   #victim: string | undefined
   #untilMs = 0
   #frameMs: number | undefined
@@ -60,6 +65,11 @@ export class LivingMembers {
     return this.#isCut
   }
 
+  /** Says why no member can be killed or frozen now; undefined if one can. */
+  get obstacle(): ReadonlySignal<string | undefined> {
+    return this.#obstacle
+  }
+
   kill(): void {
     const name = this.#pick()
     if (name === undefined) return
@@ -93,13 +103,20 @@ export class LivingMembers {
     }
   }
 
-  /** Chooses a healthy member, another one each time. */
+  /** Chooses a healthy member, another one each time; none while there is an obstacle. */
   #pick(): string | undefined {
-    const well = this.#cluster.standings().filter((one) => {
-      return one.state === 'runs' && one.name !== this.#victim && one.seenAs.dead === 0
-    })
-    // Leave at least three members, so that some are left to detect the failure.
-    return well.length <= 3 ? undefined : well[Math.floor(well.length / 2)]?.name
+    if (this.#obstacle.peek() !== undefined) return undefined
+    const well = this.#standings.peek().filter((one) => isWell(one) && one.name !== this.#victim)
+    return well[Math.floor(well.length / 2)]?.name
+  }
+
+  #findObstacle(standings: readonly Standing[]): string | undefined {
+    if (standings.filter(({ state }) => state !== 'crashed').length <= WITNESSES) {
+      return `The last ${WITNESSES} members stay, to detect the failures. Reload the page to start again.`
+    }
+    if (this.#isCut.peek()) return 'Mend the network before you break a member.'
+    if (standings.filter(isWell).length > WITNESSES) return undefined
+    return 'Wait until more members have recovered.'
   }
 
   #follow(sentence: string, victim?: string): void {
@@ -115,12 +132,17 @@ export class LivingMembers {
     this.#frameMs = frameMs
     this.#cluster.run(passedMs * SPEED)
     this.#look()
-    if (this.#cluster.nowMs < this.#untilMs) requestAnimationFrame(this.#tick)
+    const isRecovering =
+      !this.#isCut.peek() &&
+      this.#standings.peek().some((one) => one.state !== 'crashed' && !isWell(one))
+    if (isRecovering || this.#cluster.nowMs < this.#untilMs) requestAnimationFrame(this.#tick)
     else this.#frameMs = undefined
   }
 
   #look(): void {
-    this.#standings.value = this.#cluster.standings()
+    const standings = this.#cluster.standings()
+    this.#standings.value = standings
+    this.#obstacle.value = this.#findObstacle(standings)
     this.#file.value =
       this.#victim === undefined ? undefined : this.#script.caseFile(this.#cluster, this.#victim)
   }

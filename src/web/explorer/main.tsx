@@ -1,7 +1,7 @@
 // The explorer: one page that shows how gossip spreads and what it costs. Each scene is rendered in
 // a task of its own; the first one replaces the still picture.
 
-import { render } from 'preact'
+import { type FunctionComponent, render } from 'preact'
 import { addKeys, RUN_KEYS } from '../keys.tsx'
 import { inSlices } from '../slices.ts'
 import { Bill } from './bill.tsx'
@@ -9,11 +9,16 @@ import { Break } from './break.tsx'
 import { Count } from './count.tsx'
 import { DeadOrSlow } from './dead-or-slow.tsx'
 import { Race } from './race.tsx'
-import { playRace } from './runs.ts'
+import { playRace, raceSeed } from './runs.ts'
+
+/** Starts a scene afresh whenever the reader asks for another race. */
+function withEachRace(Scene: FunctionComponent): FunctionComponent {
+  return () => <Scene key={raceSeed.value} />
+}
 
 function* putUp(root: Element): Generator<void> {
   yield* playRace()
-  for (const Scene of [Race, Count, Break, DeadOrSlow, Bill]) {
+  for (const Scene of [Race, withEachRace(Count), withEachRace(Break), DeadOrSlow, Bill]) {
     const container = document.createElement('div')
     render(<Scene />, container)
     if (Scene === Race) root.replaceChildren(container)

@@ -1,38 +1,37 @@
 // Scene 1: a direct broadcast beside gossip, in which each node that knows tells two others. Both
 // sides share one clock, which counts sends.
 
-import { useComputed, useSignal, useSignalEffect } from '@preact/signals'
+import { useComputed } from '@preact/signals'
 import { useEffect, useMemo } from 'preact/hooks'
 import type { TracedRun } from '../../sim/lab/traced/traced-run.ts'
 import { AsTable } from '../picture/as-table.tsx'
-import { Player, wantsStillness } from '../picture/player.ts'
+import { Legend } from '../picture/legend.tsx'
+import { Player } from '../picture/player.ts'
+import { reachText, sendsText } from '../picture/run-text.ts'
 import { RunView } from '../picture/run-view.tsx'
 import { counted } from '../plurals.ts'
 import { Controls } from './controls.tsx'
-import { directRun, gossipRun, newSeed, RACE_FANOUT, RACE_SEED, raceResult } from './runs.ts'
+import { directRun, gossipRun, newSeed, RACE_FANOUT, raceResult, raceSeed } from './runs.ts'
 import { ToLaboratory } from './to-laboratory.tsx'
 
 /** The race takes twelve seconds. */
 const STEP_MS = 545
 
 export function Race() {
-  const seed = useSignal(RACE_SEED)
-  const direct = useComputed(() => directRun(seed.value))
-  const gossip = useComputed(() => gossipRun(seed.value, RACE_FANOUT))
+  const direct = useComputed(() => directRun())
+  const gossip = useComputed(() => gossipRun(RACE_FANOUT))
   const player = useMemo(
     () => new Player({ last: () => gossip.peek().steps, stepMs: () => STEP_MS }),
     [gossip],
   )
   useEffect(() => {
-    if (wantsStillness()) player.show(gossip.peek().steps)
-    else player.play()
+    player.restart()
     return () => player.pause()
-  }, [player, gossip])
-  useSignalEffect(() => {
-    if (seed.value === RACE_SEED) return
-    player.show(0)
-    player.play()
-  })
+  }, [player])
+  const playAnother = (): void => {
+    raceSeed.value = newSeed()
+    player.restart()
+  }
   const { steps } = player
   return (
     <section class="scene" id="race">
@@ -45,11 +44,9 @@ export function Race() {
           player={player}
         />
       </div>
-      <p class="faint legend">
-        <span class="swatch source" /> source and messages <span class="swatch" /> knows the news
-      </p>
-      <Controls player={player} run={gossip.value} onNewRun={() => (seed.value = newSeed())}>
-        <ToLaboratory settings={{ seed: seed.value }} />
+      <Legend run={gossip.value} />
+      <Controls player={player} run={gossip.value} onNewRun={playAnother}>
+        <ToLaboratory />
       </Controls>
       <Honesty
         direct={direct.value}
@@ -70,8 +67,8 @@ export function Race() {
 function headline(direct: TracedRun, gossip: TracedRun, steps: number): string {
   if (steps < 3) return 'One node has news for a thousand. Which way is faster?'
   if (steps < gossip.steps) {
-    const [left, right] = [direct.knowingAfter(steps), gossip.knowingAfter(steps)]
-    return `After ${steps} sends in a row, ${left} know on the left and ${right} on the right`
+    const moment = `In round ${gossip.roundOf(steps)}, after ${sendsText(steps)}`
+    return `${moment}, gossip has reached ${gossip.knowingAfter(steps)} nodes, and one node alone ${direct.knowingAfter(steps)}.`
   }
   return raceResult(gossip)
 }
@@ -85,20 +82,14 @@ interface SideProps {
 
 function Side({ title, run, player, isDirect = false }: SideProps) {
   const steps = player.steps.value
-  const knowing = run.knowingAfter(steps)
+  const reach = reachText(run, steps)
   const sent = run.busiestAfter(steps)
   const left = run.busiestAfter(run.steps) - sent
   return (
     <div class="side">
       <h2>{title}</h2>
-      <RunView
-        run={run}
-        player={player}
-        label={`${title}: ${knowing} of ${run.nodes} nodes know`}
-      />
-      <p class="count">
-        {knowing} of {run.nodes} know
-      </p>
+      <RunView run={run} player={player} label={`${title}: ${reach}`} />
+      <p class="count">{reach}</p>
       <p class="faint">
         {isDirect
           ? `The one node has sent ${counted(sent, 'message')}, and has ${left} left to send.`

@@ -1,6 +1,7 @@
 // The runs that the explorer shows: the same message sent by its source alone, and by gossip. The
 // simulator runs each when it is first needed.
 
+import { signal } from '@preact/signals'
 import {
   type Crash,
   type TracedScenario,
@@ -8,11 +9,15 @@ import {
   traceRunInSteps,
 } from '../../sim/lab/traced/trace.ts'
 import type { TracedRun } from '../../sim/lab/traced/traced-run.ts'
+import { sendsText } from '../picture/run-text.ts'
+import { counted } from '../plurals.ts'
 
 export const NODES = 1000
 export const RACE_FANOUT = 2
 /** The seed of a typical run: eleven rounds, as many as half of all runs take. */
-export const RACE_SEED = 24
+const FIRST_SEED = 24
+/** The seed of the race. All scenes use it, so that their figures agree. */
+export const raceSeed = signal(FIRST_SEED)
 
 /** Faults that both runs have in common. */
 export interface Mishaps {
@@ -25,15 +30,15 @@ export interface Mishaps {
 const direct: TracedScenario = { protocol: 'direct', nodes: NODES }
 const gossip = (fanout: number): TracedScenario => ({ protocol: 'push', nodes: NODES, fanout })
 
-export function directRun(seed: number, mishaps: Mishaps = {}): TracedRun {
-  return play(direct, seed, mishaps)
+export function directRun(mishaps: Mishaps = {}): TracedRun {
+  return play(direct, mishaps)
 }
 
-export function gossipRun(seed: number, fanout: number, mishaps: Mishaps = {}): TracedRun {
-  return play(gossip(fanout), seed, mishaps)
+export function gossipRun(fanout: number, mishaps: Mishaps = {}): TracedRun {
+  return play(gossip(fanout), mishaps)
 }
 
-/** Runs with the seed of the race and without faults, which several scenes show. */
+/** The latest run without faults for each scenario, which several scenes show. */
 const calmRuns = new Map<string, TracedRun>()
 const keyOf = ({ protocol, fanout }: TracedScenario): string => `${protocol} ${fanout}`
 
@@ -41,7 +46,7 @@ const keyOf = ({ protocol, fanout }: TracedScenario): string => `${protocol} ${f
 export function* playRace(): Generator<void> {
   for (const scenario of [gossip(RACE_FANOUT), direct]) {
     const calm = { ...scenario, loss: 0, crash: 0 }
-    calmRuns.set(keyOf(scenario), yield* traceRunInSteps(calm, { seed: RACE_SEED }))
+    calmRuns.set(keyOf(scenario), yield* traceRunInSteps(calm, { seed: FIRST_SEED }))
     yield
   }
 }
@@ -50,14 +55,15 @@ export function crashesOf({ sourceDownAfter }: Mishaps): readonly Crash[] {
   return sourceDownAfter === undefined ? [] : [{ node: 0, afterStep: sourceDownAfter }]
 }
 
-function play(scenario: TracedScenario, seed: number, mishaps: Mishaps): TracedRun {
+function play(scenario: TracedScenario, mishaps: Mishaps): TracedRun {
   const { loss = 0, crash = 0 } = mishaps
   const crashes = crashesOf(mishaps)
-  const isCalm = seed === RACE_SEED && loss === 0 && crash === 0 && crashes.length === 0
+  const seed = raceSeed.value
+  const isCalm = loss === 0 && crash === 0 && crashes.length === 0
   const key = keyOf(scenario)
-  const run =
-    (isCalm ? calmRuns.get(key) : undefined) ??
-    traceRun({ ...scenario, loss, crash }, { seed, crashes })
+  const kept = calmRuns.get(key)
+  if (isCalm && kept?.lists.seed === seed) return kept
+  const run = traceRun({ ...scenario, loss, crash }, { seed, crashes })
   if (isCalm) calmRuns.set(key, run)
   return run
 }
@@ -68,6 +74,6 @@ export function newSeed(): number {
 }
 
 /** Describes the result of the race. */
-export function raceResult({ steps }: TracedRun): string {
-  return `Everyone who knows tells two others: all ${NODES} know after ${steps} sends in a row. One node alone needs ${NODES - 1}.`
+export function raceResult({ rounds, steps }: TracedRun): string {
+  return `With gossip, all ${NODES} know after ${counted(rounds, 'round')}: ${sendsText(steps)}. One node alone needs ${NODES - 1}.`
 }

@@ -3,30 +3,30 @@
 
 import type { TracedRun } from '../../sim/lab/traced/traced-run.ts'
 import { gridLayout } from '../picture/layout.ts'
-import { directRun, gossipRun, RACE_FANOUT, RACE_SEED, raceResult } from './runs.ts'
+import { reachText } from '../picture/run-text.ts'
+import { directRun, gossipRun, RACE_FANOUT, raceResult } from './runs.ts'
 
 const BOX = { width: 560, height: 322 }
 
 /** Returns the main part of the page as it is before any script has run. */
 export function stillRace(): string {
-  const gossip = gossipRun(RACE_SEED, RACE_FANOUT)
-  const direct = directRun(RACE_SEED)
+  const gossip = gossipRun(RACE_FANOUT)
+  const direct = directRun()
   const { steps } = gossip
   return `<section class="scene">
 <h1>${raceResult(gossip)}</h1>
 <div class="sides">
 ${side('One node tells everyone', direct, steps)}
-${side('Everyone who knows tells two others', gossip, steps)}
+${side('Everyone who knows tells two others each round', gossip, steps)}
 </div>
 </section>`
 }
 
 function side(title: string, run: TracedRun, steps: number): string {
-  const knowing = run.knowingAfter(steps)
   return `<div class="side">
 <h2>${title}</h2>
 ${picture(run, steps)}
-<p class="count">${knowing} of ${run.nodes} know</p>
+<p class="count">${reachText(run, steps)}</p>
 </div>`
 }
 
@@ -44,5 +44,5 @@ function picture(run: TracedRun, steps: number): string {
   const [x = 0, y = 0] = xy
   const isBusy = run.steps > steps
   const source = isBusy ? square(x, y, 2 * pitch + length) : square(x + pitch, y + pitch, length)
-  return `<svg class="still" viewBox="0 0 ${round(width)} ${round(height)}" role="img" aria-label="${run.knowingAfter(steps)} of ${run.nodes} nodes know"><path class="uninformed" d="${paths.uninformed}"/><path class="knows" d="${paths.knows}"/><path class="news" d="${source}"/></svg>`
+  return `<svg class="still" viewBox="0 0 ${round(width)} ${round(height)}" role="img" aria-label="${reachText(run, steps)}"><path class="uninformed" d="${paths.uninformed}"/><path class="knows" d="${paths.knows}"/><path class="news" d="${source}"/></svg>`
 }

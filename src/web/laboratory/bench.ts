@@ -5,15 +5,27 @@ import { batch, type ReadonlySignal, type Signal, useSignal } from '@preact/sign
 import { useEffect, useMemo, useRef } from 'preact/hooks'
 import { type TracedScenario, traceRunInSteps } from '../../sim/lab/traced/trace.ts'
 import type { TracedRun } from '../../sim/lab/traced/traced-run.ts'
-import { Player, wantsStillness } from '../picture/player.ts'
+import { Player } from '../picture/player.ts'
 import { inSlices } from '../slices.ts'
-import { hashOf, type Settings, scenarioOf, settingsOf } from './settings.ts'
+import {
+  hashOf,
+  type Link,
+  readLink,
+  type Settings,
+  scenarioOf,
+  withCrash,
+  withoutCrash,
+} from './settings.ts'
 
 const STEP_MS = 450
 
 export interface Bench {
   readonly settings: ReadonlySignal<Settings>
-  /** The last completed run and its scenario; for a moment those of the previous settings. */
+  /** One sentence for each invalid value in the address. */
+  readonly problems: ReadonlySignal<readonly string[]>
+  /** True while the run of the settings is being simulated. */
+  readonly isWorking: ReadonlySignal<boolean>
+  /** The last completed run and its scenario; while working, those of the previous settings. */
   readonly run: ReadonlySignal<TracedRun>
   readonly scenario: ReadonlySignal<TracedScenario>
   readonly player: Player
@@ -23,9 +35,11 @@ export interface Bench {
   readonly toggleCrash: (node: number) => void
 }
 
-/** Starts with the run that the address of the page describes. */
-export function useBench(first: TracedRun): Bench {
-  const settings = useSignal(settingsOf(location.hash))
+/** Starts with the address of the page, and its run. */
+export function useBench(link: Link, first: TracedRun): Bench {
+  const settings = useSignal(link.settings)
+  const problems = useSignal(link.problems)
+  const isWorking = useSignal(false)
   const run = useSignal(first)
   const scenario = useSignal(scenarioOf(settings.peek()))
   const player = useMemo(
@@ -35,52 +49,63 @@ export function useBench(first: TracedRun): Bench {
   const selected = useSignal<number | undefined>(undefined)
   const stopWork = useRef(() => {})
   const adopt = (next: Settings, show: () => void): void => {
+    player.pause()
     settings.value = next
+    isWorking.value = true
     stopWork.current()
     stopWork.current = playRun(next, (played) => {
       batch(() => {
         run.value = played
         scenario.value = scenarioOf(next)
+        isWorking.value = false
+        if ((selected.peek() ?? 0) >= played.nodes) selected.value = undefined
+        show()
       })
-      show()
     })
   }
-  const begin = (): void => {
-    player.pause()
-    player.show(wantsStillness() ? run.peek().steps : 0)
-    player.play()
-  }
+  const restart = (): void => player.restart()
   useEffect(() => {
     // Runs after the reader has typed another address, or gone back to one.
     const follow = (): void => {
-      if (location.hash !== hashOf(settings.peek())) adopt(settingsOf(location.hash), begin)
+      const typed = readLink(location.hash)
+      problems.value = typed.problems
+      adopt(typed.settings, restart)
     }
     addEventListener('hashchange', follow)
-    begin()
+    restart()
     return () => {
       removeEventListener('hashchange', follow)
       player.pause()
     }
   }, [])
 
+  const choose = (next: Settings, show: () => void): void => {
+    adopt(next, show)
+    problems.value = []
+    history.replaceState(null, '', hashOf(next))
+  }
   const change = (changed: Partial<Settings>): void => {
-    adopt({ ...settings.peek(), ...changed }, begin)
-    history.replaceState(null, '', hashOf(settings.peek()))
+    choose({ ...settings.peek(), ...changed }, restart)
     selected.value = undefined
   }
   const toggleCrash = (node: number): void => {
-    const { crashes } = settings.peek()
-    const others = crashes.filter((crash) => crash.node !== node)
-    const here = { node, afterStep: player.steps.peek() }
-    const next = others.length === crashes.length ? [...others, here] : others
-    adopt({ ...settings.peek(), crashes: next }, () => player.refresh())
-    history.replaceState(null, '', hashOf(settings.peek()))
+    // The button describes the shown run, which must be that of the settings.
+    if (isWorking.peek()) return
+    const wasPlaying = player.isPlaying.peek()
+    const wasOver = player.steps.peek() === run.peek().steps
+    const isUp = run.peek().lists.crashedAt[node] === -1
+    const next = isUp
+      ? withCrash(settings.peek(), { node, afterStep: player.steps.peek() })
+      : withoutCrash(settings.peek(), node)
+    choose(next, () => {
+      player.show(wasOver ? run.peek().steps : player.steps.peek())
+      if (wasPlaying) player.play()
+    })
   }
-  return { settings, scenario, run, player, selected, change, toggleCrash }
+  return { settings, problems, isWorking, scenario, run, player, selected, change, toggleCrash }
 }
 
 /** Simulates a run in slices and passes it to `use`; the returned function stops the work. */
 export function playRun(settings: Settings, use: (run: TracedRun) => void): () => void {
-  const { seed, crashes } = settings
-  return inSlices(traceRunInSteps(scenarioOf(settings), { seed, crashes }), use)
+  return inSlices(traceRunInSteps(scenarioOf(settings), settings), use)
 }

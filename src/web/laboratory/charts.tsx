@@ -14,6 +14,7 @@ import { Sampler } from '../../sim/lab/rounds/sample.ts'
 import { type Summary, summarise } from '../../sim/lab/rounds/summary.ts'
 import type { TracedScenario } from '../../sim/lab/traced/trace.ts'
 import type { TracedRun } from '../../sim/lab/traced/traced-run.ts'
+import { counted } from '../plurals.ts'
 import { inSlices } from '../slices.ts'
 
 const RUNS = 200
@@ -98,7 +99,7 @@ function spreadOf(run: TracedRun, summary: Summary, exact: readonly number[] | u
       id: 'spread',
       title: 'Who knows after each round',
       subtitle: `mean and 90 % band of ${summary.runs} other runs${exact === undefined ? '' : ', and the exact law'}`,
-      description: `This run took ${run.rounds} rounds; the median of ${summary.runs} others is ${summary.toAll.p50}.`,
+      description: `This run took ${counted(run.rounds, 'round')}. ${othersOf(summary)}`,
     },
     runs: summary.runs,
     rows: summary.byRound.slice(0, rounds + 1).map(({ round, informed }) => ({
@@ -109,10 +110,20 @@ function spreadOf(run: TracedRun, summary: Summary, exact: readonly number[] | u
     })),
     formula: {
       label: 'this run',
-      shares: [...run.lists.roundEnds].map((end) => run.knowingAfter(end) / alive),
+      shares: [...run.lists.roundEnds].map((end) => {
+        const living = run.livingAfter(end)
+        return living.knowing / Math.max(1, living.alive)
+      }),
     },
     ...(exact === undefined ? {} : { exact }),
   })
+}
+
+function othersOf({ runs, toAll }: Summary): string {
+  const reached = `${toAll.count} of ${runs} other runs reached all living nodes`
+  return toAll.count === 0
+    ? `${reached}.`
+    : `${reached}, after a median of ${counted(toAll.p50, 'round')}.`
 }
 
 function sendsOf(run: TracedRun, { protocol }: TracedScenario): string {
@@ -130,7 +141,7 @@ function sendsOf(run: TracedRun, { protocol }: TracedScenario): string {
       id: 'sends',
       title: 'Who does the work',
       subtitle: `messages sent by each node; the source sent ${source}`,
-      description: `The source sent ${source} messages, the busiest node ${run.busiestAfter(run.steps)}.`,
+      description: `The source sent ${counted(source, 'message')}, the busiest node ${run.busiestAfter(run.steps)}.`,
     },
     series: [{ label: protocol, colour: 0, nodesBySends, ...remark }],
   })

@@ -6,20 +6,31 @@ import { CommandLine } from '../explorer/command-line.tsx'
 import { Controls } from '../explorer/controls.tsx'
 import { newSeed } from '../explorer/runs.ts'
 import { AsTable } from '../picture/as-table.tsx'
+import { Legend } from '../picture/legend.tsx'
+import { reachText, sendsText } from '../picture/run-text.ts'
 import { RunView } from '../picture/run-view.tsx'
 import { counted } from '../plurals.ts'
 import { type Bench, useBench } from './bench.ts'
 import { Charts } from './charts.tsx'
 import { NodeCard } from './node-card.tsx'
-import { commandOf } from './settings.ts'
+import { commandOf, type Link } from './settings.ts'
 import { SettingsForm } from './settings-form.tsx'
 
-export function Laboratory({ first }: { readonly first: TracedRun }) {
-  const bench = useBench(first)
+export const WORKING = 'Simulating the run …'
+
+export function Laboratory({ link, first }: { readonly link: Link; readonly first: TracedRun }) {
+  const bench = useBench(link, first)
   const { run, player, settings, scenario, selected, change } = bench
   return (
     <section class="scene">
       <h1>Change it yourself</h1>
+      {bench.problems.value.length > 0 && (
+        <div class="refused" role="alert">
+          {bench.problems.value.map((problem, at) => (
+            <p key={at}>{problem}</p>
+          ))}
+        </div>
+      )}
       <SettingsForm settings={settings.value} onChange={change} />
       <div class="bench">
         <Picture {...bench} />
@@ -30,6 +41,7 @@ export function Laboratory({ first }: { readonly first: TracedRun }) {
             onSelect={(node) => {
               selected.value = node
             }}
+            isWorking={bench.isWorking.value}
             onCrash={bench.toggleCrash}
             onClose={() => {
               selected.value = undefined
@@ -39,35 +51,38 @@ export function Laboratory({ first }: { readonly first: TracedRun }) {
       </div>
       <Controls player={player} run={run.value} onNewRun={() => change({ seed: newSeed() })} />
       <Charts run={run.value} scenario={scenario.value} />
-      <AsTable run={run.value} columns={[{ title: 'Nodes that know', run: run.value }]} />
+      <AsTable run={run.value} columns={[{ title: 'Living nodes that know', run: run.value }]} />
       <h2>The same run on the command line</h2>
       <CommandLine text={`npx ${commandOf(settings.value)}`} />
     </section>
   )
 }
 
-function Picture({ run: { value: run }, player, selected }: Bench) {
+function Picture({ run: { value: run }, player, selected, isWorking }: Bench) {
   const steps = player.steps.value
-  const knowing = run.knowingAfter(steps)
+  const reach = reachText(run, steps)
   return (
-    <div>
+    <div class={isWorking.value ? 'shown busy' : 'shown'}>
+      <p class="working" role="status">
+        {isWorking.value && WORKING}
+      </p>
       <RunView
         run={run}
         player={player}
-        label={`${knowing} of ${run.nodes} nodes know`}
+        label={reach}
         selected={selected.value}
         onSelect={(node) => {
           selected.value = node
         }}
       />
-      <p class="count">
-        {knowing} of {run.nodes} know
-      </p>
+      <p class="count">{reach}</p>
       <p class="faint">
-        round {run.roundOf(steps)} of {run.rounds}, {counted(steps, 'send')} in a row,{' '}
+        round {run.roundOf(steps)} of {run.rounds}, {sendsText(steps)},{' '}
         {counted(run.messagesAfter(steps), 'message')} in all, {run.busiestAfter(steps)} by the
         busiest node
       </p>
+      {run.lists.isCut && <p>This run stops at the limit on messages that a page can show.</p>}
+      <Legend run={run} />
     </div>
   )
 }

@@ -3,14 +3,16 @@
 import { render } from 'preact'
 import { addKeys, RUN_KEYS } from '../keys.tsx'
 import { playRun } from './bench.ts'
-import { Laboratory } from './laboratory.tsx'
-import { settingsOf } from './settings.ts'
+import { Laboratory, WORKING } from './laboratory.tsx'
+import { readLink } from './settings.ts'
 
 const root = document.querySelector('main')
 if (root !== null) {
-  playRun(settingsOf(location.hash), (run) => {
+  root.textContent = WORKING
+  const link = readLink(location.hash)
+  playRun(link.settings, (run) => {
     root.replaceChildren()
-    render(<Laboratory first={run} />, root)
+    render(<Laboratory link={link} first={run} />, root)
     addKeys({
       ...RUN_KEYS,
       '← ↑ → ↓': 'move in the picture, once it has the focus',

@@ -1,10 +1,15 @@
-// Shows what one node of a run did: when it received the news, from which node, and whom it told.
+// Shows what one node of a run did: when it received the news, from which node, whom it told,
+// and when it crashed.
 
-import { FATE, type TracedRun } from '../../sim/lab/traced/traced-run.ts'
+import { FATE, type TracedMessage, type TracedRun } from '../../sim/lab/traced/traced-run.ts'
+import { crashText, sendsText } from '../picture/run-text.ts'
+import { counted } from '../plurals.ts'
 
 export interface NodeCardProps {
   readonly run: TracedRun
   readonly node: number
+  /** True while another run is being simulated. */
+  readonly isWorking: boolean
   readonly onSelect: (node: number) => void
   readonly onCrash: (node: number) => void
   readonly onClose: () => void
@@ -12,19 +17,19 @@ export interface NodeCardProps {
 
 const TOLD_SHOWN_MAX = 24
 
-export function NodeCard({ run, node, onSelect, onCrash, onClose }: NodeCardProps) {
+export function NodeCard({ run, node, isWorking, onSelect, onCrash, onClose }: NodeCardProps) {
   const sent = [...run.sentBy(node)].map((index) => run.message(index))
-  const newsTo = sent.filter(({ fate }) => fate === FATE.news).length
-  const isDown = run.lists.crashedAt[node] !== -1
+  const crash = crashText(run, node, 'It')
   return (
     <aside class="card" aria-label={`Node ${node}`}>
       <h3>{node === 0 ? 'The source' : `Node ${node}`}</h3>
+      {crash !== undefined && (
+        <p>
+          <strong>{crash}</strong>
+        </p>
+      )}
       <p>{hearingOf(run, node, onSelect)}</p>
-      <p>
-        {sent.length === 0
-          ? 'It told nobody.'
-          : `It told ${sent.length === 1 ? 'one node' : `${sent.length} nodes`}; for ${newsTo || 'none'} it was news:`}
-      </p>
+      <p>{sendingOf(sent)}</p>
       <ul class="told">
         {sent.slice(0, TOLD_SHOWN_MAX).map(({ to, fate }, at) => (
           <li key={at}>
@@ -39,8 +44,13 @@ export function NodeCard({ run, node, onSelect, onCrash, onClose }: NodeCardProp
         )}
       </ul>
       <p>
-        <button type="button" class="beside" onClick={() => onCrash(node)}>
-          {isDown ? 'Leave it up' : 'Crash it here'}
+        <button
+          type="button"
+          class="beside"
+          aria-disabled={isWorking}
+          onClick={() => onCrash(node)}
+        >
+          {crash === undefined ? 'Crash it here' : 'Leave it up'}
         </button>
         <button type="button" onClick={onClose}>
           Close
@@ -57,6 +67,13 @@ const WORDS = {
   [FATE.crashed]: 'is down',
 } as const
 
+function sendingOf(sent: readonly TracedMessage[]): string {
+  if (sent.length === 0) return 'It sent no message.'
+  const receivers = new Set(sent.map(({ to }) => to)).size
+  const newsTo = sent.filter(({ fate }) => fate === FATE.news).length
+  return `It sent ${counted(sent.length, 'message')} to ${counted(receivers, 'node')}; for ${newsTo || 'none'} it was news:`
+}
+
 function hearingOf(run: TracedRun, node: number, onSelect: (node: number) => void) {
   if (node === 0) return 'It knew from the start.'
   const round = run.heardInRound(node)
@@ -64,7 +81,7 @@ function hearingOf(run: TracedRun, node: number, onSelect: (node: number) => voi
   const from = run.lists.heardFrom[node] ?? 0
   return (
     <>
-      It heard in round {round}, after {run.lists.heardAt[node]} sends in a row, from{' '}
+      It heard in round {round}, after {sendsText(run.lists.heardAt[node] ?? 0)}, from{' '}
       <button type="button" class="node" onClick={() => onSelect(from)}>
         {from === 0 ? 'the source' : from}
       </button>

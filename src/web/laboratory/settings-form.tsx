@@ -20,6 +20,9 @@ const WAYS = {
   'infect-and-die': 'each tells once, then stops',
 } as const
 
+/** Choices about single nodes end with a change that gives those nodes another part. */
+const NO_NODES = { crashes: [], spared: [] } as const
+
 export function SettingsForm({ settings, onChange }: SettingsFormProps) {
   const { protocol, nodes, fanout, loss, crash } = settings
   const size = SIZES.findIndex((one) => one >= nodes)
@@ -30,7 +33,7 @@ export function SettingsForm({ settings, onChange }: SettingsFormProps) {
         <select
           value={protocol}
           onChange={({ currentTarget }) =>
-            onChange({ protocol: currentTarget.value as Settings['protocol'], crashes: [] })
+            onChange({ protocol: currentTarget.value as Settings['protocol'], ...NO_NODES })
           }
         >
           {Object.entries(WAYS).map(([name, help]) => (
@@ -45,7 +48,7 @@ export function SettingsForm({ settings, onChange }: SettingsFormProps) {
         value={size}
         shown={String(nodes)}
         range={[0, SIZES.length - 1]}
-        onChange={(at) => onChange({ nodes: SIZES[at] ?? DEFAULTS.nodes, crashes: [] })}
+        onChange={(at) => onChange({ nodes: SIZES[at] ?? DEFAULTS.nodes, ...NO_NODES })}
       />
       {protocol !== 'direct' && (
         <Range
@@ -68,7 +71,7 @@ export function SettingsForm({ settings, onChange }: SettingsFormProps) {
         value={crash}
         shown={`${crash} %`}
         range={[0, PERCENT_MAX]}
-        onChange={(value) => onChange({ crash: value })}
+        onChange={(value) => onChange({ crash: value, spared: [] })}
       />
     </form>
   )

@@ -32,6 +32,7 @@ interface Colours {
   readonly knows: string
   readonly news: string
   readonly lost: string
+  readonly crashed: string
 }
 
 export class NodePicture {
@@ -107,10 +108,10 @@ export class NodePicture {
   }
 
   #drawNode(context: CanvasRenderingContext2D, square: Square, state: number): void {
-    const { uninformed, knows, news } = this.#colours
+    const { uninformed, knows, news, crashed } = this.#colours
     if (this.#style.isGrowing && state === STATE.uninformed) return
     const isDown = state === STATE.crashed || state === STATE.crashedKnowing
-    if (isDown) return drawCrossed(context, square, state === STATE.crashed ? uninformed : knows)
+    if (isDown) return drawCrossed(context, square, state === STATE.crashed ? crashed : knows)
     context.fillStyle =
       state === STATE.source ? news : state === STATE.uninformed ? uninformed : knows
     const [x, y, side] = square
@@ -185,5 +186,6 @@ function readColours(root: HTMLElement): Colours {
     knows: colour('knows'),
     news: colour('news'),
     lost: colour('lost'),
+    crashed: colour('crashed'),
   }
 }

@@ -30,7 +30,9 @@ export function Picker({ layout, selected, nameOf, onSelect }: PickerProps) {
     if (step === undefined) return
     event.preventDefault()
     const [x, y] = middleOf(layout, marked)
-    at.value = nearest(layout, x + step[0] * layout.pitch, y + step[1] * layout.pitch)
+    // Aims at the middle of the first cell beyond the edge of the marked square.
+    const reach = halfOf(layout, marked) + layout.pitch / 2
+    at.value = nearest(layout, x + step[0] * reach, y + step[1] * reach)
     if (selected !== undefined) onSelect(at.value)
   }
   const onPointerMove = ({ offsetX, offsetY }: PointerEvent): void => {
@@ -72,7 +74,7 @@ interface MarkProps {
 /** A frame around one square, with its name on the side that has more room. */
 function Mark({ layout, node, state, name }: MarkProps) {
   const [x, y] = middleOf(layout, node)
-  const size = Math.max(12, layout.pitch + 6)
+  const size = Math.max(12, 2 * halfOf(layout, node) + 6)
   const side = x > layout.width / 2 ? 'to-left' : 'to-right'
   return (
     <span
@@ -91,17 +93,25 @@ function Mark({ layout, node, state, name }: MarkProps) {
   )
 }
 
-function middleOf({ xy, pitch, isWide }: Layout, node: number): readonly [number, number] {
-  const half = node === 0 && isWide ? 1.5 * pitch : pitch / 2
-  return [(xy[2 * node] ?? 0) + half, (xy[2 * node + 1] ?? 0) + half]
+/** Half the side of a node's place; the source can take three by three cells. */
+function halfOf({ pitch, isWide }: Layout, node: number): number {
+  return node === 0 && isWide ? 1.5 * pitch : pitch / 2
 }
 
+function middleOf(layout: Layout, node: number): readonly [number, number] {
+  const half = halfOf(layout, node)
+  return [(layout.xy[2 * node] ?? 0) + half, (layout.xy[2 * node + 1] ?? 0) + half]
+}
+
+/** Returns the node whose place contains the point, or else has the nearest edge. */
 function nearest(layout: Layout, x: number, y: number): number {
   let best = 0
   let least = Number.POSITIVE_INFINITY
   for (let node = 0; node < layout.xy.length / 2; node++) {
     const [nodeX, nodeY] = middleOf(layout, node)
-    const distance = (nodeX - x) ** 2 + (nodeY - y) ** 2
+    const half = halfOf(layout, node)
+    const distance =
+      Math.max(0, Math.abs(nodeX - x) - half) ** 2 + Math.max(0, Math.abs(nodeY - y) - half) ** 2
     if (distance < least) {
       least = distance
       best = node

@@ -50,6 +50,13 @@ export class Player {
     this.#frame = requestAnimationFrame(this.#tick)
   }
 
+  /** Plays the run from its start, or shows its end if the reader prefers reduced motion. */
+  restart(): void {
+    this.pause()
+    this.show(wantsStillness() ? this.#options.last() : 0)
+    this.play()
+  }
+
   pause(): void {
     this.#isPlaying.value = false
     if (this.#frame !== undefined) cancelAnimationFrame(this.#frame)
