@@ -79,7 +79,7 @@ export const layers: readonly Layer[] = [
   { folder: 'src/sim', may: [...CORE_WITH_BASE, 'src/sim'], npm: [], node: false },
   {
     folder: 'src/host',
-    may: CORE_WITH_BASE,
+    may: [...CORE_WITH_BASE, 'src/core/contract/errors.ts'],
     npm: ['@noble/hashes', 'ipaddr.js', 'damerau-levenshtein'],
     node: false,
   },

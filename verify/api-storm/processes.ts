@@ -6,9 +6,6 @@ import type { Plan, Role } from './plan.ts'
 
 export type LoggerOf = (name: string) => Logger
 
-/** With this option a virtual process runs on after `leave()`, until it is killed. */
-const LIVES_ON: symbol = Symbol.for('hearsay.livesOn')
-
 const TINY_LIMITS = {
   waitingMessages: 8,
   waitingBytes: 30_000,
@@ -48,7 +45,7 @@ export function optionsOf(
 ): SimNodeOptions {
   const { isEncrypted, hasTinyLimits, payloadCopies, network } = plan
   return {
-    [LIVES_ON]: true,
+    livesOn: true,
     host,
     logger: loggerOf(name),
     tcpOnly: network === 'tcp-only',

@@ -43,7 +43,7 @@ export const sharedHandlers: Handlers<SharedRouteId> = {
       seenBy: agent.node.name,
       map: param,
       keys: items.flatMap((key) => entryOf(map, key) ?? []).map(listedSharedKeyJson),
-      opened: mapReadersOf(agent.node.state)?.has(param) === true,
+      opened: mapReadersOf(agent.node.state).has(param),
       more,
     }
   },

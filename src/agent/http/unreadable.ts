@@ -15,8 +15,8 @@ export async function findRefusal(
   map: string,
   value: Uint8Array,
 ): Promise<{ readonly member: string; readonly problem: string } | undefined> {
-  const own = mapReadersOf(node.state)?.judge(map, value)
-  const verdicts = own?.isOpened
+  const own = mapReadersOf(node.state).judge(map, value)
+  const verdicts = own.isOpened
     ? [{ member: node.name, ...own }]
     : await Promise.all(othersOf(node).map((member) => ask(node, member, map, value)))
   const opened = verdicts.filter(({ isOpened }) => isOpened)

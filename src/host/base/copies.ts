@@ -5,19 +5,22 @@
 // The first copy that asks for a name makes its value, and later releases may receive that value. So give a
 // value a new name if its shape changes, and never test it with `instanceof`.
 
+// Not from the core's index: `import 'hearsay'` loads this file, and must not load the core.
+import { HearsayError } from '../../core/contract/errors.ts'
+
 /**
  * The property of a node that leads to the node itself. Deep proxies wrap each object that they return, but no result
  * of a call. Other proxies wrap each method, and expect a string as its name. So this is an object with an ordinary method.
  */
 export const HANDLE: unique symbol = Symbol.for('hearsay.handle')
-/** The method that 0.9.0 has in place of `HANDLE`. Its nodes and its adapters still use it, and so do some proxies. */
+/** The same as a method of the node, for proxies that wrap the methods of its objects, such as those of `state`. */
 export const ITSELF: unique symbol = Symbol.for('hearsay.itself')
 /** The property with the named values, of a node and of `globalThis`. */
 export const VALUES: unique symbol = Symbol.for('hearsay.values')
 
 export type Values = Map<string, unknown>
 
-/** The node behind any proxy or wrapper. Undefined for an imitation, such as an automatic mock, and before 0.9.0. */
+/** The node behind any proxy or wrapper. Undefined for anything else. */
 export function itselfOf<T extends object>(node: T): T | undefined {
   const given = Object(node)
   try {
@@ -29,15 +32,22 @@ export function itselfOf<T extends object>(node: T): T | undefined {
   return given[ITSELF]?.()
 }
 
-/** A property of the node behind any proxy or wrapper. Undefined if an imitation or an earlier release lacks it. */
+/** A property of the node behind any proxy or wrapper. Undefined for anything else. */
 export function partOf<T>(node: object, key: symbol): T | undefined {
-  return Object(itselfOf(node) ?? node)[key]
+  return Object(itselfOf(node))[key]
+}
+
+/** Throws for anything but a node, and for the node of a release whose parts have another shape. */
+export function requiredPart<T>(node: object, key: symbol): T {
+  const part = partOf<T>(node, key)
+  if (part !== undefined) return part
+  const text = 'node: not a node of this release of hearsay; pass the result of await createNode()'
+  throw new HearsayError('HEARSAY_CONFIG', text)
 }
 
 /** The value of this name that belongs to a node. It is freed with the node. */
 export function ofNode<T>(node: object, name: string, make: () => T): T {
-  const values: Values | undefined = Object(itselfOf(node))[VALUES]
-  return kept(values ?? valuesBeside(node), name, make)
+  return kept(requiredPart<Values>(node, VALUES), name, make)
 }
 
 /** The value of this name that belongs to the thread. */
@@ -47,18 +57,7 @@ export function ofProcess<T>(name: string, make: () => T): T {
   return kept(all[VALUES], name, make)
 }
 
-/** For an imitation, and for a node of an earlier release. Its promise `closed` is the same behind each proxy. */
-function valuesBeside(node: object): Values {
-  const { closed } = Object(node)
-  const byNode = ofProcess('values of other nodes', () => new WeakMap<object, Values>())
-  return kept(byNode, Object(closed ?? node), () => new Map())
-}
-
-function kept<Key, T>(
-  values: { get(key: Key): unknown; set(key: Key, value: NoInfer<T>): unknown },
-  key: Key,
-  make: () => T,
-): T {
+function kept<T>(values: Values, key: string, make: () => T): T {
   const known = values.get(key) as T | undefined
   if (known !== undefined) return known
   const made = make()

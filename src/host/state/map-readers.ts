@@ -62,7 +62,7 @@ export class MapReaders {
   }
 }
 
-/** Undefined for the state of an earlier release. */
-export function mapReadersOf(state: object): MapReaders | undefined {
-  return (state as { readonly [MAP_READERS]?: MapReaders })[MAP_READERS]
+/** The readers behind `node.state`. */
+export function mapReadersOf(state: object): MapReaders {
+  return (state as { readonly [MAP_READERS]: MapReaders })[MAP_READERS]
 }

@@ -24,7 +24,7 @@ import { type Network, toyCipher } from '../../sim/network/index.ts'
 import type { ClusterLog } from './cluster-log.ts'
 import { Machines } from './machines.ts'
 import { configOf, errorsOnly, type SimNodeOptions, type SimPlan } from './options.ts'
-import { livesOn, VirtualProcess } from './virtual-process.ts'
+import { VirtualProcess } from './virtual-process.ts'
 import type { VirtualTime } from './virtual-time.ts'
 import { WaitingCalls } from './waiting-calls.ts'
 
@@ -92,9 +92,7 @@ export class VirtualNodes {
       readKey: readKeyText,
       clock: process.clock,
       transport: process.transport,
-      remains: livesOn(own)
-        ? () => ({ clock: process.clock, dialler: process.dialler })
-        : undefined,
+      remains: own.livesOn ? () => ({ clock: process.clock, dialler: process.dialler }) : undefined,
     })
     const entry: NodeEntry = {
       name,
@@ -117,7 +115,7 @@ export class VirtualNodes {
   crash(name: string, machine: 'refuses' | 'silent'): void {
     const entry = this.entry(name)
     const { dialler, loop } = entry.process
-    if (entry.fate === 'runs' || livesOn(entry.options)) loop.kill()
+    if (entry.fate === 'runs' || entry.options.livesOn) loop.kill()
     if (machine === 'refuses') void dialler.shutdown()
     if (entry.fate !== 'runs') return
     entry.fate = 'crashed'

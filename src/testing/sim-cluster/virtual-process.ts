@@ -15,13 +15,6 @@ import { EventLoop } from './event-loop.ts'
 /** Unix time at virtual time 0: 14 November 2023, 22:13:20 UTC. */
 export const EPOCH_MS = 1_700_000_000_000
 
-/** The option `livesOn` for checks that also run against releases without it. */
-const LIVES_ON = Symbol.for('hearsay.livesOn')
-
-export function livesOn(options: { readonly livesOn?: boolean | undefined }): boolean {
-  return options.livesOn ?? LIVES_ON in options
-}
-
 export interface VirtualProcessParts {
   readonly network: Network
   readonly address: Address

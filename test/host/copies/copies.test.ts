@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs'
 import { afterEach, describe, expect, test, vi } from 'vitest'
 import { reportError } from '../../../src/adapters/warn.ts'
-import { HANDLE, ofNode, VALUES } from '../../../src/host/base/copies.ts'
+import { ofNode } from '../../../src/host/base/copies.ts'
 import type { Node } from '../../../src/index.ts'
 import { isFreed } from '../../v8.ts'
 import { adapters, deepProxy, groupProxy, namingProxy, newCopy } from './load.ts'
@@ -64,14 +64,6 @@ test('after a hot reload, the node keeps no copy but the first and the present o
     expect(await isFreed(part), part.deref()?.name).toBe(true)
 })
 
-test('a node of an earlier release has the same values behind a proxy, also if it is frozen', () => {
-  const nodeOf = () => Object.freeze({ closed: Promise.resolve() })
-  const node = nodeOf()
-  const valueOn = (given: object) => ofNode(given, 'value', () => ({}))
-  expect(valueOn(new Proxy(node, {}))).toBe(valueOn(node))
-  expect(valueOn(nodeOf())).not.toBe(valueOn(node))
-})
-
 test('behind a proxy that names each call, the error of a listener reaches the logger', async () => {
   const logger = { ...spyLogger(), error: vi.fn() }
   await using cluster = await one.testing.simCluster({ nodes: 1, options: { logger } })
@@ -92,16 +84,8 @@ test.each([
     expect((await one.limits.expressStore(given, 'api').increment('ann')).totalHits).toBe(at + 1)
 })
 
-test('a node of 0.9.0 has the same values behind a deep proxy', async () => {
-  await using cluster = await one.testing.simCluster({ nodes: 1 })
-  const node = Object.assign(cluster.node('n1'), { [HANDLE]: undefined })
-  const value = ofNode(deepProxy(node), 'value', () => ({}))
-  expect(Object(node)[VALUES].get('value')).toBe(value)
-})
-
-test('an automatic mock, which has a function for every property, keeps its values', () => {
-  const ignore = () => {}
-  const mock = new Proxy({}, { get: () => ignore })
-  const valueOn = () => ofNode(mock, 'value', () => ({}))
-  expect(valueOn()).toBe(valueOn())
+test('an object that is no node is refused, with the next step', () => {
+  expect(() => ofNode({ name: 'n1' }, 'value', () => ({}))).toThrow(
+    /pass the result of await createNode/,
+  )
 })

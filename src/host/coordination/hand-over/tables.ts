@@ -1,10 +1,10 @@
 // The tables of a node whose rows live at the owners of their keys. Passes changes of members and the
 // end of the node on to their hand-overs.
 
-import { HearsayError, type MemberView } from '../../../core/index.ts'
+import type { MemberView } from '../../../core/index.ts'
 import type { Node } from '../../api/node-api.ts'
 import type { Alarm } from '../../base/clock.ts'
-import { partOf } from '../../base/copies.ts'
+import { requiredPart } from '../../base/copies.ts'
 import { textOf } from '../../base/fields.ts'
 import { warnEachMinute } from '../../base/warning-limit.ts'
 import { AWAIT_REQUEST } from './exchange.ts'
@@ -121,12 +121,4 @@ export class Tables {
 
 export function tablesOf(node: Node): Tables {
   return requiredPart(node, TABLES)
-}
-
-/** Throws for an imitation, and for the node of a release whose parts have another shape. */
-export function requiredPart<T>(node: Node, key: symbol): T {
-  const part = partOf<T>(node, key)
-  if (part !== undefined) return part
-  const text = 'node: not a node of this release of hearsay; pass the result of await createNode()'
-  throw new HearsayError('HEARSAY_CONFIG', text)
 }

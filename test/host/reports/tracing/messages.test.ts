@@ -108,7 +108,7 @@ const FULL = { pad: 'x'.repeat(HEADERS_BYTES_MAX - '{"pad":""}'.length) }
 test.each<[string, MessageHeaders, MessageHeaders]>([
   ['join the context', { tenant: 'a' }, { tenant: 'a', traceparent: expect.any(String) }],
   ['win over the context', { traceparent: 'mine' }, { traceparent: 'mine' }],
-  // A member of 0.9.0 reads only the name in lower case.
+  // W3C Trace Context asks senders for the name in lower case.
   ['win in any letter case', { TraceParent: 'mine' }, { TraceParent: 'mine', traceparent: 'mine' }],
   ['that are undefined yield', { traceparent: undefined }, { traceparent: expect.any(String) }],
   ['at the limit travel alone', FULL, FULL],
