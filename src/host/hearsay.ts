@@ -1,5 +1,5 @@
 // Implements the node that applications use: checks arguments, and turns calls into commands of the
-// core. Makes no decisions about the protocol. `runtime.ts` connects the parts behind it.
+// core. Makes no decisions about the protocol. `assembly.ts` builds the parts behind it.
 
 import type { Member, MemberFilter, NodeEvent, NodeEventKind } from './api/event-api.ts'
 import type { NodeKeys } from './api/keys-api.ts'

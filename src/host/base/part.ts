@@ -1,5 +1,5 @@
 // The life cycle that the parts of a node share. A part implements the steps that concern it, and
-// `runtime.ts` calls each step on all parts, in the order of its list.
+// `runtime.ts` calls each step on all parts, in the order of the list in `assembly.ts`.
 
 import type { HearsayError, Notice } from '../../core/index.ts'
 import type { Unfinished } from '../api/waiting-api.ts'
