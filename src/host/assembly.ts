@@ -179,6 +179,9 @@ function addSharing(parts: ReturnType<typeof addMessaging>) {
     ...parts,
     ready: (waiting) => readiness.wait(waiting, 'joining the cluster'),
     mayBeSought: () => joining.mayBeSought,
+    isUnusedPort: (address) => joining.isUnusedPort(address),
+    allowsSplit: parts.splitBrain === 'allow',
+    seeds: parts.listedBy ?? parts.seeds,
   })
   links.lost.on((name) => coordination.connectionLost(name))
   messenger.sessionLost.on((name) => coordination.sessionLost(name))

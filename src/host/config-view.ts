@@ -5,7 +5,7 @@ import type { NodeParts } from './node-parts.ts'
 
 /** All protocol options and the node's identity; `encrypted` stands for the keyring. */
 export function plainConfig(
-  { config, transport, seeds, told, state, aloneAfterMs }: NodeParts,
+  { config, transport, seeds, told, state, aloneAfterMs, splitBrain }: NodeParts,
   address: string,
 ): Readonly<Record<string, unknown>> {
   const names = Object.keys(optionTable).filter((name): name is OptionName => name in config)
@@ -21,6 +21,7 @@ export function plainConfig(
     keys: config.keyring.length,
     join: [...seeds],
     ...(aloneAfterMs !== undefined && { aloneAfterMs }),
+    ...(splitBrain && { splitBrain }),
     ...(state && { dataDir: state.dataDir }),
     tags: Object.fromEntries(config.tags),
     ...Object.fromEntries(names.map((name) => [name, config[name]])),

@@ -119,6 +119,7 @@ class Hearsay implements Node {
       onRequest: messenger.onRequest,
       now: () => clock.now(),
       remove: (name) => commands.ask({ kind: 'remove', name }, 'ok'),
+      removeVoter: (name) => parts.coordination.leases.council.remove(name),
     }).remove
     this.keys = keysOf({
       commands,

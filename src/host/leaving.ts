@@ -195,7 +195,7 @@ function poll(leaving: Leaving, untilMs: Millis, isDone: () => boolean): Promise
 }
 
 function isIdle({ coordination, drain }: Leaving, ignored?: Partial<Unfinished>): boolean {
-  return isNone({ ...drain(), ...ignored }) && coordination.tables.unplaced === 0
+  return isNone({ ...drain(), ...ignored }) && coordination.isHandedOver
 }
 
 function isNone(unfinished: Unfinished): boolean {

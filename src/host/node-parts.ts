@@ -33,7 +33,10 @@ export interface NodeParts {
   readonly remains?: (() => Remains) | undefined
   readonly resolve: ResolveSeeds
   readonly seeds: readonly string[]
+  /** The seeds that list the instances for the council, if they are not those of the join. Only virtual clusters set it. */
+  readonly listedBy?: readonly string[] | undefined
   readonly aloneAfterMs?: Millis | undefined
+  readonly splitBrain?: 'allow' | undefined
   /** A sentence for failed joins, if this node could not take the default port. */
   readonly portAdvice?: string | undefined
   /** Left out if the address in the configuration never changes. */

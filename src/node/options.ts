@@ -14,6 +14,7 @@ import {
   optionTable,
 } from '../core/index.ts'
 import { KEYS_MAX, Keyring, LABEL_BYTES_MAX } from '../core/wire/index.ts'
+import { splitBrainProblems } from '../host/base/arguments.ts'
 import { trimKeyring, trimList } from '../host/base/lists.ts'
 import { isSignal } from '../host/base/signals.ts'
 import {
@@ -43,6 +44,7 @@ export interface Plan {
   readonly seeds: readonly string[]
   readonly findSeeds: FindSeeds | undefined
   readonly aloneAfterMs: number | undefined
+  readonly splitBrain?: NodeOptions['splitBrain']
   readonly logger: LoggerOption | undefined
   readonly leaveTimeoutMs: number
   readonly signal: AbortSignal | undefined
@@ -66,7 +68,7 @@ export interface PartialEndpoint {
 const HOST_OPTIONS: readonly string[] = [
   ...['name', 'bind', 'advertise', 'label', 'keyring', 'join', 'tags', 'meta', 'profile'],
   ...['application', 'allow', 'logger', 'leaveTimeoutMs', 'signal', 'state', 'aloneAfterMs'],
-  'tracing',
+  ...['tracing', 'splitBrain'],
 ]
 const KNOWN: readonly string[] = [...HOST_OPTIONS, ...Object.keys(optionTable)]
 
@@ -89,8 +91,10 @@ export function readOptions(options: NodeOptions): Plan {
     signal: signalOf(options.signal, report),
     state: stateOf(options, report),
     tracing: options.tracing,
+    splitBrain: options.splitBrain,
     core: coreOptionsOf(options, report),
   }
+  for (const problem of splitBrainProblems(plan.splitBrain)) report(problem)
   for (const problem of tracingProblems(plan.tracing)) report(problem)
   for (const problem of coreProblems({ ...plan.core, name: plan.name ?? 'x' })) report(problem)
   if (problems.length === 0) return plan

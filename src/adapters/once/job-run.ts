@@ -57,6 +57,7 @@ export async function runJob(host: JobNode, due: DueRun, lease: OnceRun, hold: R
   let reported: Promise<readonly unknown[]> | undefined
   const run = {
     date: new Date(due.plannedMs),
+    token: lease.token,
     get signal() {
       taken = lease.signal
       return taken

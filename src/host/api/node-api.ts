@@ -75,6 +75,8 @@ export interface NodeOptions extends Partial<Tunables> {
   readonly join?: string | readonly string[] | FindSeeds | undefined
   /** For the first instance of a service: if `join` leads to no member for this long, the node becomes ready alone and keeps searching. Default: never. A node whose seeds are only itself and free ports on `localhost` is ready at once. */
   readonly aloneAfterMs?: number | undefined
+  /** `'allow'` lets each side of a network partition grant locks and run jobs, so these can have two holders. Give all members the same value. Default: only one side does. */
+  readonly splitBrain?: 'allow' | undefined
   /** Facts about this node that all members see, such as its role. */
   readonly tags?: Readonly<Record<string, string>> | undefined
   /**

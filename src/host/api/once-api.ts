@@ -1,4 +1,4 @@
-// The types for jobs that run on one member alone. The folder `once` implements them.
+// The types for jobs that run on one member alone. The folder `coordination` implements them.
 
 import type { Waiting } from './waiting-api.ts'
 
@@ -48,6 +48,8 @@ export interface LockOptions extends LeaseOptions {
 
 /** A lock that `acquire` has taken. With `await using`, the end of the block releases it. */
 export interface LockHandle extends AsyncDisposable {
+  /** The fencing token of this grant: an integer that is higher than that of each earlier grant of the key. It needs a `bigint` column. */
+  readonly token: number
   /** Aborts when the lock expires or is lost, and when this node leaves or closes. */
   readonly signal: AbortSignal
   /**
@@ -82,6 +84,8 @@ export interface OnceOptions extends ClaimOptions, LeaseOptions {
 
 /** The argument of a job that `once`, `singleton` or `lock` runs. */
 export interface OnceRun {
+  /** The fencing token of this grant: an integer that is higher than that of each earlier grant of the key. It needs a `bigint` column. */
+  readonly token: number
   /**
    * Aborts when this node leaves or closes, or loses the key. If a job has taken the signal and ends after it has aborted,
    * the job counts as unfinished, and its key is free again.

@@ -252,3 +252,11 @@ function partsOf(what: string, value: unknown): Parts {
 }
 
 const isParts = (value: unknown): value is Parts => isObject(value)
+
+/** The problems of the option `splitBrain`. */
+export function splitBrainProblems(value: unknown): readonly string[] {
+  if (value === undefined || value === 'allow') return []
+  return [
+    `splitBrain: 'allow' expected, got ${show(value)}; leave it out to keep one holder in a partition`,
+  ]
+}

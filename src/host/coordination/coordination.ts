@@ -9,25 +9,35 @@ import type { MemberChange, Part } from '../base/part.ts'
 import type { Reader } from '../members/member-reads.ts'
 import type { Hub } from '../messaging/events/hub.ts'
 import type { Messenger } from '../messaging/messenger.ts'
-import type { NodeLimits } from '../network/links/limits.ts'
+import { type NodeLimits, tableBudget } from '../network/links/limits.ts'
 import type { Links } from '../network/links/links.ts'
 import type { Faults } from '../reports/faults/faults.ts'
+import { Attendance, processIdOf } from './council/attendance.ts'
+import { Council, type CouncilParts } from './council/council.ts'
+import { Tokens } from './council/tokens.ts'
 import { Roster } from './hand-over/roster.ts'
 import type { TableHost } from './hand-over/table.ts'
 import { Tables } from './hand-over/tables.ts'
 import { Holders } from './holder.ts'
 import type { LeaveLimits } from './leases/caller/held-leases.ts'
 import { Leases } from './leases/caller/leases.ts'
+import { Claims } from './leases/protocol/claims.ts'
 import { announceReleased, readReleased } from './leases/protocol/released-runs.ts'
+import { Runs } from './leases/protocol/runs.ts'
 import { Lifeline, type Remains } from './leases/trustees/lifeline.ts'
 import { candidatesOf, Trustee } from './leases/trustees/trustee.ts'
+import { ClaimRecords } from './leases/voter/claim-records.ts'
+import { Voter } from './leases/voter/voter.ts'
 import { Locks } from './lock.ts'
 import { Once } from './once.ts'
 import { Ownership } from './ownership/ownership.ts'
 import { OpenRuns } from './schedules/open-runs.ts'
 import { Singletons } from './singleton.ts'
 
-export interface CoordinationParts extends Pick<TableHost, 'clock' | 'logger' | 'ready'> {
+export interface CoordinationParts
+  extends Pick<TableHost, 'clock' | 'logger' | 'ready'>,
+    Pick<CouncilParts, 'aloneAfterMs' | 'allowsSplit' | 'isUnusedPort' | 'resolve' | 'seeds'> {
+  readonly runId?: number | undefined
   readonly commands: Commands
   readonly config: Config
   readonly faults: Faults
@@ -68,10 +78,7 @@ export class Coordination implements Part {
       memberViews,
       memberView,
       providers: messenger.requests.providers,
-      onChange: (members) => {
-        hub.emit({ kind: 'owners-change', atMs: reader.unixMs(), members })
-        this.leases.ownersChanged()
-      },
+      onChange: (members) => hub.emit({ kind: 'owners-change', atMs: reader.unixMs(), members }),
     })
     const announce = (marks: string) => commands.tell({ kind: 'add-marks', marks })
     this.tables = new Tables({
@@ -83,11 +90,11 @@ export class Coordination implements Part {
       request,
       onRequest,
       tell: messenger.requests.tell,
-      processId: clock.seed().toString(36),
+      processId: processIdOf(parts.runId, clock.seed()),
       roster: new Roster({ clock, machine, selfName, announce }),
     })
-    const leases = new Leases(this.tables, { followOwners: () => this.ownership.begin(), ...parts })
-    paths.onChange((name) => leases.memberChanged(name, false))
+    const leases = makeLeases(this.tables.host, parts)
+    paths.onChange((name) => leases.voter.memberChanged(name, false))
     activity.jobs.stalls = () => leases.stalls.list()
     const locks = new Locks(leases)
     activity.locks = locks
@@ -105,8 +112,7 @@ export class Coordination implements Part {
     this.#trustee = new Trustee({
       config,
       host: this.tables.host,
-      voter: leases.voter,
-      client: leases.client,
+      leases,
       isConnected: (name) => Number.isFinite(parts.links.silentMs(name)),
       isLeaving: () => leases.pauses.ended !== undefined,
       onRecords: (records) => histories.receiveDeparted(records),
@@ -120,30 +126,32 @@ export class Coordination implements Part {
   }
 
   start(): void {
-    this.leases.settling.start()
+    this.leases.council.start()
   }
 
   /** Notes a change of a member. */
   memberChanged({ change, member }: MemberChange): void {
     const { clock, roster, selfName } = this.tables.host
     this.ownership.memberChanged(member)
-    this.#follow(member, roster.memberChanged(member, change))
+    this.tables.memberChanged(member, roster.memberChanged(member, change))
+    this.leases.voter.memberChanged(member.name, this.leases.council.memberChanged(member, change))
     if (member.name === selfName) clock.soon(() => this.singletons.tagsChanged())
   }
 
   /** Other marks may mean that the member has restarted. */
   marksChanged(member: MemberView): void {
-    if (this.tables.host.roster.memberChanged(member, 'update')) this.#follow(member, true)
+    if (this.tables.host.roster.memberChanged(member, 'update'))
+      this.tables.memberChanged(member, true)
   }
 
-  /** A parent in a line may have restarted. Among few members, its boot id shows that. */
+  /** A parent in a line may have restarted. Among few members, the member table shows that soon. */
   connectionLost(name: string): void {
     this.#trustee.connectionLost(name)
-    if (!this.tables.host.roster.isFew) this.leases.memberChanged(name, false)
+    if (!this.tables.host.roster.isFew) this.leases.voter.memberChanged(name, false)
   }
 
   sessionLost(name: string): void {
-    this.#parts.clock.soon(() => this.leases.voter.sessionLost(name))
+    this.#parts.clock.soon(() => this.leases.voter.checkRunsOf(name))
   }
 
   hear({ event, payload }: Extract<Notice, { kind: 'event' }>): void {
@@ -151,14 +159,10 @@ export class Coordination implements Part {
     if (runs !== undefined) this.#parts.clock.soon(() => this.leases.voter.freeRuns(runs))
   }
 
-  #follow(member: MemberView, hasRestarted: boolean): void {
-    this.tables.memberChanged(member, hasRestarted)
-    this.leases.memberChanged(member.name, hasRestarted)
-  }
-
   /** Begins no further job, and begins to hand the rows of this node over. */
   enterFinishing(limits: LeaveLimits): void {
     this.leases.enterFinishing(limits)
+    this.leases.council.leave()
     this.tables.leave()
   }
 
@@ -193,13 +197,23 @@ export class Coordination implements Part {
     this.#lifeline.begin(members)
   }
 
+  /** Whether the rows, the seat and the ends of jobs have reached members that stay. */
+  get isHandedOver(): boolean {
+    const { council, host, reports } = this.leases
+    const isReported = reports.open === 0 || host.roster.names.size <= 1
+    return this.tables.unplaced === 0 && council.isIdle && isReported
+  }
+
   get isIdle(): boolean {
     return this.leases.size === 0 && this.#trustee.isIdle
   }
 
   /** The work that is not finished; undefined if there is none. */
   unfinished(): Pick<Unfinished, 'jobs' | 'tables'> | undefined {
-    const [jobs, tables] = [this.leases.size, this.tables.unconfirmed]
+    const [jobs, tables] = [
+      this.leases.size,
+      this.tables.unconfirmed + Math.min(1, this.leases.reports.open),
+    ]
     return jobs + tables > 0 ? { jobs, tables } : undefined
   }
 
@@ -213,6 +227,20 @@ export class Coordination implements Part {
     this.#trustee.close()
     this.ownership.close()
     this.tables.close()
+    this.leases.council.close()
+    this.leases.voter.close()
     this.leases.close(error)
   }
+}
+
+/** Builds the council, this node's voter, and the leases that stand on both. */
+function makeLeases(host: TableHost, parts: CoordinationParts): Leases {
+  const attendance = new Attendance(host.clock, host.roster)
+  const hasExited = (name: string, run: string) => attendance.hasExited(name, run)
+  const claims = new Claims({ budget: tableBudget(parts.limits), hasExited })
+  const [runs, tokens] = [new Runs(host.processId), new Tokens(host.clock)]
+  const records = new ClaimRecords(host, claims, runs)
+  const council = new Council({ ...parts, host, attendance, records, tokens })
+  const voter = new Voter({ host, claims, council, runs, tokens })
+  return new Leases({ ...parts, host, council, runs, tokens, voter })
 }

@@ -1,34 +1,30 @@
 // `holder`: names the member that has a lock or runs a singleton. It only reads.
 //
-// The voters of the key name a member, and that member has the last word: a voter may still have a claim
-// that was released, or that never won. Some voters lack the claim, so a key counts as free only when
-// most members of each panel (rule.ts) have answered. So no single late member delays the call.
+// The seats name a member, and that member has the last word: a seat may still have a claim
+// that was released, or that never won. Some seats lack the claim, so a key counts as free only when
+// a quorum has answered. So no single late member delays the call.
 //
 // A try can lose at one voter before the winner has its other votes. So just after `busy`, a search that finds no
 // holder awaits all voters, and is repeated while a run that it saw at first still asks for the key.
 
 import { backOffMs } from '../../core/base/back-off.ts'
-import { HearsayError, type Millis, majorityOf } from '../../core/index.ts'
+import { HearsayError, type Millis } from '../../core/index.ts'
 import type { NodeOnce } from '../api/once-api.ts'
 import type { Waiting } from '../api/waiting-api.ts'
-import { isTimeout, type Settle, wait } from '../base/async/waiting.ts'
+import { isTimeout, type Limits, type Settle, wait } from '../base/async/waiting.ts'
 import { fieldsOf, listOf, textOf } from '../base/fields.ts'
 import { namedError } from '../base/named-error.ts'
 import { checkHolder } from './checks.ts'
-import { FEW } from './hand-over/roster.ts'
-import { PAUSE_MS_MIN } from './hand-over/times.ts'
+import { readOptionalTerm } from './council/messages.ts'
+import { isQuorum } from './council/term.ts'
+import { PAUSE_MS_MAX, PAUSE_MS_MIN } from './hand-over/times.ts'
 import { type Call, keyOf } from './leases/caller/call.ts'
 import { JOIN_MS, type Leases } from './leases/caller/leases.ts'
 import { UNANSWERED, withReason } from './leases/caller/misses.ts'
-import { readClaim, writeClaim } from './leases/protocol/claim-messages.ts'
+import { KEY_LENGTH_MAX, readClaim, writeClaim } from './leases/protocol/claim-messages.ts'
 import { type Claim, DEPARTED, hasBegun } from './leases/protocol/claims.ts'
-import { GONE, PANEL_SIZE, type Panel } from './leases/protocol/rule.ts'
 
-const REQUEST = 'hearsay:once-holder'
-/** The same with the name as JSON, for the names that a text would change. */
-const JSON_REQUEST = 'hearsay:once-holder-json'
-/** A text loses a byte order mark at its start, and half of a surrogate pair. */
-const CHANGED_AS_TEXT = /^\uFEFF|\p{Cs}/u
+const REQUEST = 'hearsay:holder'
 /** The word of the voters counts if the named member takes longer to answer. */
 const CONFIRM_MS = 50
 /** After `busy`, the winner gets this time to end its vote. */
@@ -45,7 +41,9 @@ interface Finding {
 interface Answer {
   /** Whether the member holds the key itself. */
   readonly isHolder?: boolean
-  readonly claims: readonly (Claim | null)[]
+  /** The id of the term in which it votes. */
+  readonly votesIn: unknown
+  readonly claims: readonly Claim[]
 }
 
 export class Holders {
@@ -62,13 +60,17 @@ export class Holders {
     this.#leases = leases
     this.#holds = holds
     this.#busyMsOf = busyMsOf
-    const answer = (name: string) => {
+    host.onRequest(REQUEST, ({ text }) => {
+      const { name: given, termId } = fieldsOf(JSON.parse(text))
+      const [name, { isVoting, term }] = [textOf(given, KEY_LENGTH_MAX), leases.council]
       const claims = keysOf(name).flatMap((key) => voter.claimOf(key) ?? [])
-      const nowMs = host.clock.now()
-      return { isHolder: holds(name), claims: claims.map((one) => writeClaim(one, nowMs)) }
-    }
-    host.onRequest(REQUEST, ({ text }) => answer(text))
-    host.onRequest(JSON_REQUEST, ({ text }) => answer(textOf(JSON.parse(text))))
+      return {
+        isHolder: holds(name),
+        votesIn: isVoting ? term?.id : undefined,
+        term: term?.id === termId ? undefined : term,
+        claims: claims.map((one) => writeClaim(one, host.clock.now())),
+      }
+    })
   }
 
   readonly holder: NodeOnce['holder'] = async (name, options = {}) => {
@@ -86,14 +88,7 @@ export class Holders {
     if (this.#holds(name)) return selfName
     const halfMs = (rest().timeoutMs ?? timeoutMs) / 2
     const untilMs = Math.min(this.#busyMsOf(name) + UNDECIDED_MS, clock.now() + halfMs)
-    const search = () =>
-      wait<Finding>({
-        clock,
-        waiting: rest(),
-        what: `holder ${name}`,
-        late: () => UNANSWERED.text,
-        begin: (settle) => this.#find(call, untilMs, settle),
-      })
+    const search = () => this.#search(call, rest, untilMs)
     let found = await search().catch((error) => Promise.reject(withReason(error, call, UNANSWERED)))
     const first = new Set(found.asking)
     for (let retries = 0; found.asking.some((run) => first.has(run)); retries++) {
@@ -108,31 +103,52 @@ export class Holders {
     return found.holder
   }
 
-  /** While it waits for late voters, a key counts as free only when all voters have answered, and their word only if most have, and agree. */
-  #find(call: Call, latestMs: Millis, settle: Settle<Finding>): () => void {
+  /** Repeats a search that has found no quorum, since the term may just be changing. */
+  async #search(call: Call, rest: () => Limits, untilMs: Millis): Promise<Finding> {
+    const { council, host } = this.#leases
+    const group = this.#leases.pausesOf(call)
+    for (let retries = 0; ; retries++) {
+      const found = await wait<Finding | undefined>({
+        clock: host.clock,
+        waiting: rest(),
+        what: `holder ${call.name}`,
+        late: () => council.problem ?? UNANSWERED.text,
+        begin: (settle) => this.#find(call, untilMs, settle),
+      })
+      if (found !== undefined) return found
+      council.doubt()
+      const { timeoutMs = 0 } = rest()
+      if (timeoutMs === 0) throw group.ended ?? unanswered(call, council.problem)
+      await group.pause(Math.min(timeoutMs, backOffMs(retries, PAUSE_MS_MIN, PAUSE_MS_MAX)), call)
+    }
+  }
+
+  /** Undefined without a quorum. While it waits for late seats, a key counts as free only when all voters have answered, and their word only if most have, and agree. */
+  #find(call: Call, latestMs: Millis, settle: Settle<Finding | undefined>): () => void {
     const { clock, paths } = this.#leases.host
-    const groups = keysOf(call.name).flatMap((key) => this.#panelsOf(key))
-    const usualMs = Math.max(0, ...groups.flat().map((member) => paths.lateAfterMs(member)))
+    const { council } = this.#leases
+    const [{ term }, seats] = [council, council.seatsFor(call.key)]
+    const usualMs = Math.max(0, ...seats.map((member) => paths.lateAfterMs(member)))
     // A signal may be a time limit that `latestMs` does not cover.
     const untilMs = Math.min(latestMs, clock.now() + (call.signal ? 0 : usualMs) + LATE_VOTERS_MS)
     const [asked, answers] = [new Set<string>(), new Map<string, Answer>()]
     let [open, dueMs, isOver] = [0, Number.POSITIVE_INFINITY, false]
-    const isHeard = (voters: readonly string[]) =>
-      voters.filter((one) => answers.has(one)).length >= neededOf(voters.length)
+    const isHeard = () =>
+      term !== undefined && isQuorum(term, ({ name }) => answers.get(name)?.votesIn === term.id)
     const judge = () => {
       const named = namedBy(answers)
       if (named !== undefined) {
         ask(named)
         dueMs = Math.min(dueMs, clock.now() + CONFIRM_MS)
-        const isClear = (open === 1 || groups.every(isHeard)) && !hasRival(named, answers)
+        const isClear = (open === 1 || isHeard()) && !hasRival(named, answers)
         const endMs = isClear ? dueMs : Math.max(dueMs, untilMs)
         if (answers.get(named)?.isHolder || clock.now() >= endMs || open === 0)
           settle.resolve({ holder: named, asking: [] })
         else alarm.set(endMs)
-      } else if (groups.every(isHeard)) {
+      } else if (isHeard()) {
         if (open > 0 && clock.now() < untilMs) alarm.set(untilMs)
         else settle.resolve({ asking: askingIn(answers) })
-      } else if (open === 0) settle.reject(this.#leases.pausesOf(call).ended ?? unanswered(call))
+      } else if (open === 0 || council.term !== term) settle.resolve(undefined)
     }
     const alarm = clock.alarm(judge)
     const ask = (member: string): void => {
@@ -146,7 +162,7 @@ export class Holders {
       }
       this.#ask(member, call).then(note, () => note())
     }
-    for (const member of groups.flat()) ask(member)
+    for (const member of seats) ask(member)
     if (open === 0) judge()
     return () => {
       isOver = true
@@ -154,39 +170,32 @@ export class Holders {
     }
   }
 
-  /** A newcomer lacks the earlier panels, and asks more members instead. */
-  #panelsOf(key: string): readonly Panel[] {
-    const { host, voter } = this.#leases
-    const { isNew, panels } = voter.panels.viewOf(key)
-    const remaining = panels.map((panel) => panel.filter((name) => name !== GONE))
-    return isNew ? [host.roster.voters(key, FEW)] : remaining.filter(({ length }) => length > 0)
-  }
-
   async #ask(member: string, { name, timeoutMs }: Call): Promise<Answer> {
-    const { clock, request } = this.#leases.host
-    const { text } = await (CHANGED_AS_TEXT.test(name)
-      ? request(member, JSON_REQUEST, JSON.stringify(name), { timeoutMs })
-      : request(member, REQUEST, name, { timeoutMs }))
-    const { isHolder, claims } = fieldsOf(JSON.parse(text))
-    const read = listOf(claims, 2).map((one) => readClaim(one, clock.now()))
-    return { isHolder: isHolder === true, claims: read }
+    const { council, host } = this.#leases
+    const { text } = await host.request(
+      member,
+      REQUEST,
+      { name, termId: council.term?.id },
+      { timeoutMs },
+    )
+    const { isHolder, votesIn, term, claims } = fieldsOf(JSON.parse(text))
+    council.hear(readOptionalTerm(term))
+    const read = listOf(claims, 2).map((one) => readClaim(one, host.clock.now()))
+    return { isHolder: isHolder === true, votesIn, claims: read }
   }
 }
 
 const keysOf = (name: string) => [keyOf('lock', name), keyOf('singleton', name)]
-const unanswered = ({ name }: Call) =>
-  new HearsayError('HEARSAY_TIMEOUT', `holder ${name}: ${UNANSWERED.text}`)
-const neededOf = (voters: number) => (voters > PANEL_SIZE ? voters - 2 : majorityOf(voters))
+const unanswered = ({ name }: Call, why = UNANSWERED.text) =>
+  new HearsayError('HEARSAY_TIMEOUT', `holder ${name}: ${why}`)
 
 function hasRival(member: string, answers: ReadonlyMap<string, Answer>): boolean {
-  return [...answers.values()].some(({ claims }) =>
-    claims.some((one) => one && one.holder !== member),
-  )
+  return [...answers.values()].some(({ claims }) => claims.some((one) => one.holder !== member))
 }
 
 function askingIn(answers: ReadonlyMap<string, Answer>): readonly string[] {
   const claims = [...answers.values()].flatMap((answer) => answer.claims)
-  return claims.flatMap((claim) => (claim && !hasBegun(claim) ? claim.run : []))
+  return claims.flatMap((claim) => (hasBegun(claim) ? [] : claim.run))
 }
 
 /** The member that says so itself, or else the one that most voters name and that has not denied it. */
@@ -195,7 +204,7 @@ function namedBy(answers: ReadonlyMap<string, Answer>): string | undefined {
   for (const [member, { claims, isHolder }] of answers) {
     if (isHolder) return member
     for (const claim of claims) {
-      if (claim?.stage !== 'running') continue
+      if (claim.stage === 'done') continue
       // A successor may answer under the name of a departed process.
       const isDenied = answers.get(claim.holder)?.isHolder === false && claim.address !== DEPARTED
       if (!isDenied) votesByName.set(claim.holder, (votesByName.get(claim.holder) ?? 0) + 1)

@@ -14,13 +14,14 @@ import { addDuration, NAMES_MAX, noDurations } from '../reports/activity/rows.ts
 import { ON_HOLD, type OnHold } from '../reports/activity/tracing.ts'
 import { checkLock, checkTtl } from './checks.ts'
 import { ExpiringRows } from './hand-over/expiring-rows.ts'
+import { LEASE_MS } from './hand-over/times.ts'
 import { type Call, keyOf } from './leases/caller/call.ts'
 import { CallWait, type Delay } from './leases/caller/call-wait.ts'
 import { tooLate } from './leases/caller/held-leases.ts'
-import type { Lease } from './leases/caller/lease.ts'
+import { FRESH_SHARE, type Lease } from './leases/caller/lease.ts'
 import type { Leases } from './leases/caller/leases.ts'
 import { BEHIND, heldBy, timedOut, withTitle } from './leases/caller/misses.ts'
-import { LEASE_MS } from './leases/protocol/claims.ts'
+import { CLAIM_MS_MAX } from './leases/protocol/claim-messages.ts'
 
 /** Longer than the default lease, so that a call outlasts a silent holder. */
 const WAIT_MS = 60_000
@@ -62,6 +63,7 @@ export class Locks implements LockReads {
     this.#hold(name, lease, options)
     try {
       const value = await section({
+        token: lease.token,
         get signal() {
           return lease.signal
         },
@@ -92,6 +94,7 @@ export class Locks implements LockReads {
     }
     const release = () => this.#release(name, lease)
     return {
+      token: lease.token,
       get signal() {
         return lease.signal
       },
@@ -236,9 +239,10 @@ function callOf(name: string, options: LockOptions, work: unknown): Call {
   return { kind: 'lock', name, key, quorum, leaseMs, signal, timeoutMs, isTry, work }
 }
 
-/** Only the holder counts `ttlMs`. This lease frees the key of a silent one soon, and outlasts a block of `ttlMs`. */
+/** A silent holder keeps its key for the whole `ttlMs`, as in Redis. A short one also outlasts a block of that length. */
 function leaseFor(ttlMs: Millis): Millis {
-  return Math.min(LEASE_MS, Math.max(LEASE_MS / 6, 2 * ttlMs))
+  const shortMs = Math.min(LEASE_MS, Math.max(LEASE_MS / 6, 2 * ttlMs))
+  return Math.min(CLAIM_MS_MAX, Math.max(shortMs, Math.ceil(ttlMs / FRESH_SHARE)))
 }
 
 /**

@@ -94,6 +94,7 @@ async function runJob<T>(
   const isFinished = () => !lease.isDeclined && (!hasSignal || !lease.wasAborted)
   try {
     const value = await job({
+      token: lease.token,
       get signal() {
         hasSignal = true
         return lease.signal

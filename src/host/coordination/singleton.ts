@@ -99,11 +99,11 @@ export class Singletons {
 
   async #run(task: Task, lease: Lease): Promise<void> {
     const { clock } = this.#parts.leases.host
-    const { signal } = lease
+    const { signal, token } = lease
     const startMs = clock.now()
     const end = this.#parts.activity.jobs.beginRun('singleton', task.name)
     try {
-      await task.run({ signal })
+      await task.run({ signal, token })
       if (!signal.aborted) await new Promise<void>((resolve) => onAbort(signal, resolve))
       end(lease.loss === undefined ? 'succeeded' : 'interrupted')
     } catch (error) {

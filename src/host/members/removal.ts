@@ -18,6 +18,8 @@ export interface RemovalParts extends Pick<NodeMessages, 'onRequest'> {
   readonly now: () => Millis
   /** Gives the command to the core. */
   readonly remove: (name: string) => Promise<unknown>
+  /** Returns whether the council has missed the member, which may have ended before this node began. */
+  readonly removeVoter: (name: string) => boolean
 }
 
 export class Removal {
@@ -32,11 +34,12 @@ export class Removal {
 
   readonly remove = async (name: string): Promise<void> => {
     checkName('name', name)
+    const wasMissed = this.#parts.removeVoter(name)
     try {
       await this.#parts.remove(name)
     } catch (error) {
       const sinceMs = this.#parts.now() - (this.#removedMsByName.get(name) ?? -Infinity)
-      if (answerOf(error) !== 'unknown' || sinceMs > REMEMBERED_MS) throw error
+      if (answerOf(error) !== 'unknown' || (sinceMs > REMEMBERED_MS && !wasMissed)) throw error
     }
   }
 

@@ -24,6 +24,8 @@ export interface ResolveOptions {
    * called after the time limit, for names that were answered late.
    */
   readonly onTargets?: ((targets: readonly JoinTarget[]) => void) | undefined
+  /** The result has all addresses, and none that an earlier look-up has found while the name server now fails. */
+  readonly isExact?: boolean | undefined
   /** Aborting ends the look-ups that are under way. */
   readonly signal?: AbortSignal | undefined
 }

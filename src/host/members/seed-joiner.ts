@@ -121,6 +121,12 @@ export class Joining implements Part {
     return hasOthers() ? text : withAdvice(text, portAdvice)
   }
 
+  /** Whether the last round has found no process at this port of the machine. */
+  isUnusedPort(address: string): boolean {
+    const isIt = (failure: JoinFailure) => String(failure.address) === address
+    return this.#last?.failures.some((one) => isIt(one) && isUnusedLocalPort(one)) === true
+  }
+
   /** Whether members that the seeds do not name may be about to find this node. */
   get mayBeSought(): boolean {
     return this.#seedWait.isRunning

@@ -8,6 +8,7 @@ import {
   makeConfig,
   type Tunables,
 } from '../../core/index.ts'
+import { splitBrainProblems } from '../../host/base/arguments.ts'
 import { parseNetwork } from '../../host/base/ip-text.ts'
 import { readKeyText } from '../../host/base/key-text.ts'
 import { trimKeyring, trimList } from '../../host/base/lists.ts'
@@ -37,6 +38,7 @@ export interface SimNodeOptions
       | 'meta'
       | 'profile'
       | 'signal'
+      | 'splitBrain'
       | 'tags'
       | 'tracing'
     > {
@@ -71,6 +73,13 @@ export interface SimClusterOptions {
   readonly loss?: number
   /** Mean delay between two nodes. Default 0.5. */
   readonly delayMs?: Millis
+  /**
+   * What locks and jobs learn from the seeds. `'name'` is like `join: 'dns:…'`: it lists each running node, and an ended one for 30 s more.
+   * `'fixed'` is like a list of the first three nodes. Default `'name'`.
+   */
+  readonly seeds?: 'name' | 'fixed'
+  /** The option `splitBrain` of all nodes. */
+  readonly splitBrain?: 'allow'
   /** Options of all nodes, or a function that returns those of each name. */
   readonly options?: SimNodeOptions | ((name: string) => SimNodeOptions)
 }
@@ -81,18 +90,29 @@ export interface SimPlan {
   readonly seed: number
   readonly loss: number
   readonly delayMs: Millis
+  readonly seeds: 'name' | 'fixed'
+  readonly splitBrain: 'allow' | undefined
   readonly optionsOf: (name: string) => SimNodeOptions
 }
 
 const NODES_MAX = 1000
 const DELAY_MS = 0.5
 const DELAY_MS_MAX = 60_000
-const KNOWN: readonly string[] = ['nodes', 'seed', 'loss', 'delayMs', 'options']
+const KNOWN: readonly string[] = [
+  'nodes',
+  'seed',
+  'loss',
+  'delayMs',
+  'seeds',
+  'splitBrain',
+  'options',
+]
 
 /** Throws `HEARSAY_CONFIG` with all problems. */
 export function readSimOptions(options: SimClusterOptions): SimPlan {
   if (!isObject(options)) throw wrongOptions([`an object expected, got ${show(options)}`])
   const { nodes, seed = 1, loss = 0, delayMs = DELAY_MS, options: own = {} } = options
+  const { seeds = 'name', splitBrain } = options
   const names = namesOf(nodes)
   const problems = Object.keys(options)
     .filter((key) => !KNOWN.includes(key))
@@ -109,8 +129,19 @@ export function readSimOptions(options: SimClusterOptions): SimPlan {
   if (!(delayMs >= 0 && delayMs <= DELAY_MS_MAX)) {
     problems.push(`delayMs: 0 to ${DELAY_MS_MAX} expected, got ${show(delayMs)}`)
   }
+  if (seeds !== 'name' && seeds !== 'fixed')
+    problems.push(`seeds: 'name' or 'fixed' expected, got ${show(seeds)}`)
+  problems.push(...splitBrainProblems(splitBrain))
   if (problems.length > 0) throw wrongOptions(problems)
-  return { names, seed, loss, delayMs, optionsOf: typeof own === 'function' ? own : () => own }
+  return {
+    names,
+    seed,
+    loss,
+    delayMs,
+    seeds,
+    splitBrain,
+    optionsOf: typeof own === 'function' ? own : () => own,
+  }
 }
 
 /** Throws `HEARSAY_CONFIG` for anything but a share from 0 to below 1. */
@@ -169,10 +200,10 @@ function namesOf(nodes: SimClusterOptions['nodes']): readonly string[] {
 /** The configuration of one node's core. Throws `HEARSAY_CONFIG` with all problems. */
 export function configOf(name: string, advertise: Address, options: SimNodeOptions) {
   const { logger, leaveTimeoutMs, aloneAfterMs, signal, host, limits, livesOn, ...others } = options
-  const { tags, keyring, allow, tracing, ...core } = others
+  const { tags, keyring, allow, tracing, splitBrain, ...core } = others
   const wrongTags = Object.entries(tags ?? {}).flatMap(([key, text]) => tagProblem(key, text) ?? [])
   const problems = [...wrongTags, ...limitProblems(limits), ...[loggerProblem(logger) ?? []].flat()]
-  problems.push(...tracingProblems(tracing))
+  problems.push(...tracingProblems(tracing), ...splitBrainProblems(splitBrain))
   if (host !== undefined && typeof host !== 'string') {
     problems.push(`host: a string expected, got ${show(host)}`)
   }

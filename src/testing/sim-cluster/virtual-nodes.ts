@@ -20,6 +20,7 @@ import {
   startNode,
 } from '../../host/index.ts'
 import { LEAVE_TIMEOUT_MS } from '../../host/leaving.ts'
+import type { Resolved } from '../../host/members/resolver.ts'
 import { type Network, toyCipher } from '../../sim/network/index.ts'
 import type { ClusterLog } from './cluster-log.ts'
 import { Machines } from './machines.ts'
@@ -48,11 +49,15 @@ export interface VirtualNodesParts {
   readonly clusterLog: ClusterLog
 }
 
+/** The name by which a platform lists all instances, and the time for which a cache keeps an ended one. */
+const SERVICE = 'dns:virtual'
+const CACHE_MS = 30_000
 const SEEDS = 3 // other nodes that each node joins
 
 export class VirtualNodes {
   readonly #parts: VirtualNodesParts
   readonly #entries = new Map<string, NodeEntry>()
+  #cached: { readonly address: Address; readonly untilMs: Millis }[] = []
   readonly #machines = new Machines()
   readonly #calls: WaitingCalls
 
@@ -87,6 +92,7 @@ export class VirtualNodes {
       runId: seed,
       limits: own.limits,
       aloneAfterMs: own.aloneAfterMs,
+      splitBrain: own.splitBrain ?? this.#parts.plan.splitBrain,
       signal: own.signal,
       tracing: own.tracing,
       readKey: readKeyText,
@@ -119,6 +125,7 @@ export class VirtualNodes {
     if (machine === 'refuses') void dialler.shutdown()
     if (entry.fate !== 'runs') return
     entry.fate = 'crashed'
+    this.#delist(entry)
     this.#parts.network.detach(entry.address, machine)
     this.#parts.clusterLog.note(`${name} crashes`)
     void entry.node.close()
@@ -174,15 +181,35 @@ export class VirtualNodes {
   #ended(entry: NodeEntry, error: Error | undefined): void {
     if (entry.fate === 'crashed') return
     entry.fate = 'ended'
+    this.#delist(entry)
     this.#parts.clusterLog.note(`${entry.name} ends`)
     // An internal error of the core must reach the test; it is not a normal close.
     if (error !== undefined) this.#parts.time.fail(error)
   }
 
+  #delist({ address, options }: NodeEntry): void {
+    const { nowMs } = this.#parts.time
+    this.#cached = this.#cached.filter(({ untilMs }) => untilMs > nowMs)
+    if (options.outboundOnly !== true) this.#cached.push({ address, untilMs: nowMs + CACHE_MS })
+  }
+
+  #list(): Resolved {
+    const running = this.running().filter(({ options }) => options.outboundOnly !== true)
+    const cached = this.#cached.filter(({ untilMs }) => untilMs > this.#parts.time.nowMs)
+    return {
+      targets: [...running, ...cached].map(({ address }) => ({ seed: SERVICE, address })),
+      failures: [],
+    }
+  }
+
   #partsOf(
     name: string,
     { logger, leaveTimeoutMs }: SimNodeOptions,
-  ): Pick<NodeParts, 'leaveTimeoutMs' | 'logger' | 'logsMembers' | 'resolve' | 'seeds'> {
+  ): Pick<
+    NodeParts,
+    'leaveTimeoutMs' | 'logger' | 'logsMembers' | 'resolve' | 'seeds' | 'listedBy'
+  > {
+    const { plan } = this.#parts
     const seeds = this.running()
       .filter(({ options }) => options.outboundOnly !== true)
       .slice(0, SEEDS)
@@ -192,12 +219,14 @@ export class VirtualNodes {
       logsMembers: isObject(logger),
       leaveTimeoutMs: leaveTimeoutMs ?? LEAVE_TIMEOUT_MS,
       seeds,
+      listedBy: plan.seeds === 'name' ? [SERVICE] : plan.names.slice(0, SEEDS),
       resolve: this.#resolve,
     }
   }
 
   /** Resolves seeds, which are the names of nodes, whether these run or not. */
   readonly #resolve: ResolveSeeds = async (seeds) => {
+    if (seeds[0] === SERVICE) return this.#list()
     const known = seeds.map((seed) => ({ seed, entry: this.#entries.get(seed) }))
     return {
       targets: known.flatMap(({ seed, entry }) =>

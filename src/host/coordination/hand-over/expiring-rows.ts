@@ -38,6 +38,14 @@ export class ExpiringRows<Row extends { readonly untilMs: Millis }> {
     return [...this.#rowByKey.values()].filter((row) => row.untilMs > now && matches(row))
   }
 
+  /** Up to `count` rows that match, the oldest first. */
+  first(count: number, matches: (row: Row) => boolean, now: Millis): readonly Row[] {
+    const rows: Row[] = []
+    for (const row of this.#rowByKey.values())
+      if (matches(row) && row.untilMs > now && rows.push(row) === count) break
+    return rows
+  }
+
   get(key: string, now: Millis): Row | undefined {
     const row = this.#rowByKey.get(key)
     return row !== undefined && row.untilMs > now ? row : undefined
@@ -55,8 +63,13 @@ export class ExpiringRows<Row extends { readonly untilMs: Millis }> {
 
   /** Whether the budget has no room for another row, even without the expired ones. */
   lacksHeap(now: Millis): boolean {
-    if (this.#budget?.isFull && now >= this.#purgedMs + PURGE_EVERY_MS) this.#purge(now)
+    if (this.#budget?.isFull) this.purgeSoon(now)
     return this.#budget?.isFull === true
+  }
+
+  /** Removes the expired rows, unless that has just been done. */
+  purgeSoon(now: Millis): void {
+    if (now >= this.#purgedMs + PURGE_EVERY_MS) this.#purge(now)
   }
 
   /** Stores a row, if necessary instead of the oldest ones. Returns how many of those had not expired. */

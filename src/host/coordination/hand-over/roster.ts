@@ -13,7 +13,6 @@ import {
 } from '../../../core/index.ts'
 import type { Clock } from '../../base/clock.ts'
 import { Rendezvous } from '../../base/rendezvous.ts'
-import { VoterCount } from './voter-count.ts'
 
 /** Up to so many members may all connect to each other. */
 export const FEW = 16
@@ -33,7 +32,6 @@ export class Roster {
   metMs: Millis = Number.NEGATIVE_INFINITY
   /** Since when any member may have rows: the first time that one showed a boot id, or was unable to show one. */
   usedMs: Millis = Number.POSITIVE_INFINITY
-  onChange: ((name: string, change: 'added' | 'removed' | 'restarted') => void) | undefined
   readonly #parts: RosterParts
   readonly #leaves = new Set<string>()
   /** The members whose meta has no room for a boot id. */
@@ -41,15 +39,14 @@ export class Roster {
   readonly #joinedMsByName = new Map<string, Millis>()
   readonly #bootIdByName = new Map<string, string>()
   readonly #names: Set<string>
-  readonly #voterCount: VoterCount
   #rendezvous: Rendezvous | undefined
+  #ownAddress: string | undefined
   #hasBootId = false
 
   constructor(parts: RosterParts) {
     this.#parts = parts
     const members = parts.machine.memberViews().filter(mayKeep)
     this.#names = new Set(members.map(({ name }) => name))
-    this.#voterCount = new VoterCount(parts.machine, this.#names, this.#leaves)
   }
 
   get names(): ReadonlySet<string> {
@@ -68,12 +65,22 @@ export class Roster {
 
   /** Such a node has no vote. A leaf that is the whole cluster decides for itself. */
   get isLeafAmongOthers(): boolean {
-    return this.#leaves.has(this.#parts.selfName) && this.#voterCount.clusterSize > 1
+    return this.#leaves.has(this.#parts.selfName) && this.#parts.machine.clusterSize > 1
   }
 
-  /** The number of voters from which a majority is counted. Unlike `names`, it includes those that have failed. */
+  /** The number of members that accept connections. Unlike `names`, it includes those that have failed. */
   get size(): number {
-    return this.#voterCount.value
+    return this.#parts.machine.clusterSize - this.#leaves.size
+  }
+
+  get ownAddress(): string {
+    this.#ownAddress ??= String(this.view(this.#parts.selfName)?.address)
+    return this.#ownAddress
+  }
+
+  /** Whether a member is in the roster. This node counts in any case. */
+  lives(name: string): boolean {
+    return this.#names.has(name) || name === this.#parts.selfName
   }
 
   nearest(key: string, count: number): readonly string[] {
@@ -127,14 +134,10 @@ export class Roster {
     if (name !== selfName && !Number.isFinite(this.metMs)) this.metMs = clock.now()
     if (change === 'join' && name !== selfName) this.#joinedMsByName.set(name, clock.now())
     else if (isGone(member)) this.#joinedMsByName.delete(name)
-    this.#voterCount.memberChanged(member, change)
+    if (name === selfName) this.#ownAddress = undefined
     this.#classify(member)
-    const hasChanged = include(this.#names, name, mayKeep(member))
-    if (hasChanged) this.#rendezvous = undefined
-    const hasRestarted = this.#readBootId(member, change)
-    if (hasChanged) this.onChange?.(name, mayKeep(member) ? 'added' : 'removed')
-    else if (hasRestarted && mayKeep(member)) this.onChange?.(name, 'restarted')
-    return hasRestarted
+    if (include(this.#names, name, mayKeep(member))) this.#rendezvous = undefined
+    return this.#readBootId(member, change)
   }
 
   #classify(member: MemberView): void {

@@ -10,10 +10,12 @@ export const GOSSIP_MS = 1000
 export const SETTLE_MS = 2000
 /** A hand-over that no member confirms counts as over after this time. It outlasts a cut-off holder's lease of 30 s. */
 export const HAND_OVER_MS = 30_000
-/** A run breaks a tie once its paths to the other half have been broken for this time. */
-export const TIE_MS = 10_000
 /** The first pause between two questions about a member's progress. */
 export const PROGRESS_MS = 20
 /** The pause between two votes doubles between these times. No other question waits longer for its repeat. */
 export const PAUSE_MS_MIN = 4
 export const PAUSE_MS_MAX = 1000
+/** The default lease. */
+export const LEASE_MS = 30_000
+/** A run renews its claim after this share of its lease, or of the default lease if that is shorter. */
+export const RENEW_SHARE = 1 / 3

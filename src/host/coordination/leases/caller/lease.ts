@@ -1,5 +1,5 @@
-// Renews the key of a running job, and aborts the job's signal when the key is lost. That
-// is before the voters let the key expire. Where two runs have begun, one aborts when a voter reports the other.
+// Renews the key of a running job, and aborts the job's signal when the key is lost. That is before the seats let
+// the key expire.
 //
 //   state      begins when                                           renewed by     ttlMs runs   signal         next
 //   held       the vote is won                                       this lease     yes          may abort      any other
@@ -7,17 +7,14 @@
 //   lost       the lease or ttlMs is over, or a rival has the key    nobody         until over   has aborted    ended
 //   ended      the run finishes or releases, or the node closes      nobody         no           stays as is    none
 //
-// While it is held, two flags say what has happened since the last confirmed renewal. `#isDue`: another has fallen due,
-// so the expiry alarm is set. `#hasFailed`: the last one got too few votes. With `endsInBlock`, time alone loses the
-// lease. Otherwise that takes both flags, or the alarm. `#loss` has the reason of a loss, and outlasts the end.
-//
-// A lease is never held again. Invariant: it counts from the moment at which a renewal was sent, and each voter
+// A lease is never held again. Invariant: it counts from the moment at which a renewal was sent, and each seat
 // from a later one. After a pause, the job may continue before any timer runs, so each read of the signal checks the time.
 
 import { HearsayError, type Millis } from '../../../../core/index.ts'
-import { type Deferred, deferred } from '../../../base/async/waiting.ts'
+import { type Deferred, deferred, waitAtMost } from '../../../base/async/waiting.ts'
 import type { Alarm, Clock } from '../../../base/clock.ts'
-import { type Claim, mustYield, RENEW_SHARE } from '../protocol/claims.ts'
+import { ASK_MS, LEASE_MS, RENEW_SHARE } from '../../hand-over/times.ts'
+import type { Claim } from '../protocol/claims.ts'
 import type { Lifeline } from '../trustees/lifeline.ts'
 import { titleOf } from './call.ts'
 import { withTitle } from './misses.ts'
@@ -28,16 +25,15 @@ const RETRY_SHARE = 1 / 30
 /** The signal aborts this share before the lease ends: time to stop, and room for clocks of different speed. */
 const MARGIN_SHARE = 0.1
 /** With this share left, a lease counts as new. A loop of long extensions so does not ask the voters each time. */
-const FRESH_SHARE = 1 - MARGIN_SHARE - RETRY_SHARE
+export const FRESH_SHARE = 1 - MARGIN_SHARE - RETRY_SHARE
+
+export const BARRED =
+  'other members may grant the key too: one runs release 0.10.0, or the seeds no longer list this side of a partition; run `hearsay doctor`'
 
 export interface LeaseParts {
   readonly clock: Clock
   readonly run: Run
-  /** What the voters have confirmed. */
-  readonly claim: Claim
   readonly leaseMs: Millis
-  /** If not, a block of the process alone does not end the lease: the job goes on if its next renewal succeeds. */
-  readonly endsInBlock: boolean
   readonly onLost: (reason: Error) => void
   readonly onEnd: (releasedRun?: string) => void
 }
@@ -48,8 +44,8 @@ export class Lease {
   /** Set by a scheduled job that leaves its run to another member: `once` then releases the key, and returns. */
   isDeclined = false
   readonly #parts: LeaseParts
+  /** Rings for the next renewal, or for the end of the lease if that comes first. */
   readonly #renewal: Alarm
-  readonly #expiry: Alarm
   readonly #abort = new AbortController()
   /** The lease that renewals ask for, and the last one that the voters have confirmed. */
   #leaseMs: Millis
@@ -61,28 +57,31 @@ export class Lease {
   #state: 'held' | 'lost' | 'departed' | 'ended' = 'held'
   #lifeline: Lifeline | undefined
   #abortedMs: Millis | undefined
-  /** Since the last confirmed renewal, another has fallen due, or has failed. */
-  #isDue = false
-  #hasFailed = false
   #loss: Error | undefined
   #signal: AbortSignal | undefined
   #ttl: { readonly endMs: Millis; readonly onOver: () => Error; readonly alarm: Alarm } | undefined
 
   constructor(parts: LeaseParts) {
-    const { clock, leaseMs, claim } = parts
+    const { clock, leaseMs, run } = parts
     this.#parts = parts
     this.#leaseMs = leaseMs
-    this.#renewal = clock.alarm(() => this.#renewWhenDue())
-    // After a block, the answers to the last renewal are read first.
-    this.#expiry = clock.alarm(
-      () => this.#checkTime() && clock.soon(() => this.#isDue && this.#expire()),
-    )
-    this.#extend(claim.untilMs - leaseMs, leaseMs, clock.wallOffset())
+    this.#renewal = clock.alarm(() => void this.renew())
+    this.#extend(run.bid.untilMs - leaseMs, leaseMs, clock.wallOffset())
+  }
+
+  /** Grows with each grant of the key. */
+  get token(): number {
+    return this.#parts.run.token
   }
 
   get ageMs(): Millis {
-    const { claim, clock, leaseMs } = this.#parts
-    return clock.now() - (claim.untilMs - leaseMs)
+    const { clock, leaseMs, run } = this.#parts
+    return clock.now() - (run.bid.untilMs - leaseMs)
+  }
+
+  /** The claim for a lifeline. */
+  get #claim(): Claim {
+    return { ...this.#parts.run.bid, stage: 'running' }
   }
 
   /** Aborts when the job must stop. */
@@ -139,13 +138,13 @@ export class Lease {
     const untilMs = this.#parts.clock.now() + Math.min(ms, leaseMs * FRESH_SHARE)
     if (untilMs <= this.#safeUntilMs - this.#suspendedMs) return undefined
     this.#leaseMs = Math.max(this.#leaseMs, leaseMs)
-    this.#lifeline?.add(this.#parts.claim, this.#leaseMs)
+    this.#lifeline?.add(this.#claim, this.#leaseMs)
     return this.#state === 'held' ? this.#renewUntil(untilMs) : undefined
   }
 
   /** Resolves also at a release or the end of the node, since the holder may not await its last extension. */
   async #renewUntil(untilMs: Millis): Promise<void> {
-    this.#renewWhenDue()
+    void this.renew()
     while (this.#checkTime() && untilMs > this.#safeUntilMs - this.#suspendedMs) {
       this.#change ??= deferred()
       await this.#change.promise
@@ -167,12 +166,16 @@ export class Lease {
     this.#ttl = undefined
   }
 
-  /** Notes that the job has finished: its key stays taken for this time. */
-  async finish(ttlMs: Millis, hasFailed: boolean): Promise<void> {
+  /** Notes that the job has finished: its key stays taken for this time. Resolves with whether the seats confirmed that in time. */
+  async finish(ttlMs: Millis, hasFailed: boolean, timeoutMs = ASK_MS): Promise<boolean> {
+    const { clock, onEnd, run } = this.#parts
+    const isDeparted = this.#state === 'departed'
     this.#stop('ended')
-    this.#reportEnd(ttlMs, { stage: 'done', hasFailed: hasFailed || undefined })
-    await this.#parts.run.finish(ttlMs, hasFailed)
-    this.#parts.onEnd()
+    this.#reportEnd(ttlMs, { stage: 'done', hasFailed })
+    const reporting = run.finish(ttlMs, hasFailed)
+    const isConfirmed = !isDeparted && (await waitAtMost(clock, { timeoutMs }, reporting)) === true
+    onEnd()
+    return isConfirmed
   }
 
   /** Frees the key for another run. */
@@ -181,7 +184,7 @@ export class Lease {
     this.#stop('ended')
     this.#reportEnd(this.#leaseMs)
     this.#parts.run.release()
-    this.#parts.onEnd(this.#parts.claim.run)
+    this.#parts.onEnd(this.#parts.run.bid.run)
   }
 
   /** Stops renewing. The lifeline keeps the key from here on. */
@@ -189,7 +192,7 @@ export class Lease {
     if (!this.#checkTime()) return
     this.#stop('departed')
     this.#lifeline = lifeline
-    lifeline.add(this.#parts.claim, this.#leaseMs)
+    lifeline.add(this.#claim, this.#leaseMs)
     if (this.#ttl) this.endAt(this.#ttl.endMs, this.#ttl.onOver)
   }
 
@@ -200,49 +203,42 @@ export class Lease {
   }
 
   #reportEnd(forMs: Millis, changes?: Partial<Claim>): void {
-    const { claim, clock } = this.#parts
-    this.#lifeline?.end({ ...claim, ...changes, untilMs: clock.now() + forMs })
+    this.#lifeline?.end({ ...this.#claim, ...changes, untilMs: this.#parts.clock.now() + forMs })
   }
 
   async renew(): Promise<void> {
     const { run, clock } = this.#parts
     if (!this.#checkTime()) return
-    const [startMs, leaseMs, wallOffsetMs] = [clock.now(), this.#leaseMs, clock.wallOffset()]
-    const isEnough = await run.renew(leaseMs, (rival) => this.#meet(rival))
+    const [startMs, leaseMs, wallOffsetMs] = [clock.now(), this.#neededMs, clock.wallOffset()]
+    this.#renewAfter(startMs, RENEW_SHARE)
+    const verdict = await run.renew(leaseMs)
     if (!this.#checkTime()) return
-    this.#hasFailed = !isEnough
-    if (isEnough) this.#extend(startMs, leaseMs, wallOffsetMs)
-    else this.#renewal.set(clock.now() + this.#confirmedMs * RETRY_SHARE)
+    if (verdict.kind === 'won') this.#extend(startMs, leaseMs, wallOffsetMs)
+    else if (verdict.kind === 'lost') this.lose(`${verdict.to?.holder} has taken the key too`)
+    else if (verdict.kind === 'barred') this.lose(BARRED)
+    else this.#renewAfter(clock.now(), verdict.kind === 'again' ? 0 : RETRY_SHARE)
   }
 
-  #renewWhenDue(): void {
-    const { clock } = this.#parts
-    const leaseMs = this.#confirmedMs
-    this.#renewal.set(clock.now() + leaseMs * RENEW_SHARE)
-    void this.renew()
-    if (this.#isDue || this.#state !== 'held') return
-    this.#isDue = true
-    if (clock.now() >= this.#safeUntilMs) this.#safeUntilMs = clock.now() + leaseMs * RENEW_SHARE
-    this.#expiry.set(this.#safeUntilMs)
+  /** A long lease ends soon after `ttlMs`, also if its holder is silent by then. */
+  get #neededMs(): Millis {
+    const restMs = (this.#ttl?.endMs ?? Number.POSITIVE_INFINITY) - this.#parts.clock.now()
+    return Math.min(this.#leaseMs, Math.max(LEASE_MS, Math.ceil(restMs / FRESH_SHARE)))
   }
 
-  #meet(rival: Claim): void {
-    if (!mustYield(this.#parts.claim, rival)) return
-    this.#lose(
-      `${rival.holder} has taken the key too; a quorum above half of all members prevents that`,
+  #renewAfter(fromMs: Millis, share: number): void {
+    this.#renewal.set(
+      Math.min(this.#safeUntilMs, fromMs + Math.min(this.#confirmedMs, LEASE_MS) * share),
     )
   }
 
-  /** Counts from the time of the request, since each voter counts from a later moment. */
+  /** Counts from the time of the request, since each seat counts from a later moment. */
   #extend(askedMs: Millis, leaseMs: Millis, wallOffsetMs: Millis): void {
     const safeUntilMs = askedMs + leaseMs * (1 - MARGIN_SHARE)
     if (safeUntilMs <= this.#safeUntilMs) return
     this.#safeUntilMs = safeUntilMs
     this.#wallOffsetMs = wallOffsetMs
-    this.#renewal.set(askedMs + leaseMs * RENEW_SHARE)
     this.#confirmedMs = leaseMs
-    this.#isDue = false
-    this.#expiry.clear()
+    this.#renewAfter(askedMs, RENEW_SHARE)
     this.#noteChange()
   }
 
@@ -258,20 +254,16 @@ export class Lease {
 
   /** Aborts the signal if the time is over. Returns whether the key is still held. */
   #checkTime(): boolean {
-    const { clock, endsInBlock } = this.#parts
+    const { clock } = this.#parts
     if (this.#ttl && clock.now() >= this.#ttl.endMs) this.#endTtl()
-    const expires = endsInBlock || (this.#isDue && this.#hasFailed)
-    if (expires && clock.now() + this.#suspendedMs >= this.#safeUntilMs) this.#expire()
+    if (this.#state === 'held' && clock.now() + this.#suspendedMs >= this.#safeUntilMs)
+      this.lose(
+        `too few members renewed the lease of ${this.#confirmedMs} ms in time; check the network, or raise leaseMs to twice the longest block of this process`,
+      )
     return this.#state === 'held'
   }
 
-  #expire(): void {
-    this.#lose(
-      `too few members renewed the lease of ${this.#confirmedMs} ms in time; check the network, or raise leaseMs to twice the longest block of this process`,
-    )
-  }
-
-  #lose(why: string): void {
+  lose(why: string): void {
     if (this.#state !== 'held') return
     const early = this.#ttl ? 'it was lost before its ttlMs was over, because ' : ''
     const text = `${titleOf(this.#parts.run.call)}: ${early}${why}`
@@ -285,7 +277,6 @@ export class Lease {
   #stop(state: 'lost' | 'departed' | 'ended'): void {
     this.#state = state
     this.#renewal.clear()
-    this.#expiry.clear()
     this.#noteChange()
     if (state === 'ended') this.#clearTtl()
     if (state === 'departed') return

@@ -6,23 +6,34 @@
 // may pause after the vote, and another node may have the key by then. So the call reads the clock
 // again after its last wait.
 
-import { HearsayError, type Millis, Random } from '../../../../core/index.ts'
-import { type Limits, nextIteration, remaining, WaitGroup } from '../../../base/async/waiting.ts'
+import { backOffMs } from '../../../../core/base/back-off.ts'
+import { HearsayError, type Millis, majorityOf, Random } from '../../../../core/index.ts'
+import {
+  type Limits,
+  nextIteration,
+  remaining,
+  type Settle,
+  WaitGroup,
+  wait,
+} from '../../../base/async/waiting.ts'
 import { type Budget, COST_BYTES } from '../../../base/budget.ts'
 import { throwIfAborted } from '../../../base/signals.ts'
 import { type NodeLimits, tableBudget, whyFull } from '../../../network/links/limits.ts'
 import type { Faults } from '../../../reports/faults/faults.ts'
+import type { Council } from '../../council/council.ts'
+import type { Tokens } from '../../council/tokens.ts'
 import type { TableHost } from '../../hand-over/table.ts'
-import type { Tables } from '../../hand-over/tables.ts'
-import { type Claim, isFinished, LEASE_MS } from '../protocol/claims.ts'
+import { LEASE_MS, SETTLE_MS } from '../../hand-over/times.ts'
+import { type Claim, isFinished } from '../protocol/claims.ts'
+import type { Runs } from '../protocol/runs.ts'
 import { VoterClient } from '../protocol/voter-client.ts'
 import type { Lifeline } from '../trustees/lifeline.ts'
-import { Voter } from '../voter/voter.ts'
+import type { Voter } from '../voter/voter.ts'
 import { Attempt, type AttemptOptions, type AttemptParts } from './attempt.ts'
 import { type Call, titleOf } from './call.ts'
 import { CallWait } from './call-wait.ts'
 import { HeldLeases, type LeaveLimits, leaving } from './held-leases.ts'
-import { Lease } from './lease.ts'
+import { BARRED, Lease } from './lease.ts'
 import {
   AWAITED,
   delayOf,
@@ -33,8 +44,8 @@ import {
   withReason,
   withTitle,
 } from './misses.ts'
-import { Run, type RunParts } from './run.ts'
-import { Settling } from './settling.ts'
+import { Reports } from './reports.ts'
+import type { Run } from './run.ts'
 import { Stalls } from './stalls.ts'
 import { VoteQueue } from './vote-queue.ts'
 
@@ -46,52 +57,73 @@ const READY_MS = 100
 const DECIDE_MS = 60_000
 /** Unless its call ends, a vote gets at least this time, in which silent members usually answer or fail. */
 const DECIDE_MS_MIN = 15_000
+/** A seed that has just started waits `SETTLE_MS` to be found, and then founds the council. */
+const FIRST_TERM_MS = 1.5 * SETTLE_MS
 const WAITING_CALLS_MAX = 100_000
 
-interface LeasesParts {
+export interface LeasesParts {
+  readonly host: TableHost
+  readonly council: Council
   readonly faults: Faults
   readonly limits: NodeLimits
-  /** Whether a running cluster may be searching for this node. */
-  readonly mayBeSought: () => boolean
-  /** Starts the calls of `ownersChanged`. */
-  readonly followOwners: () => void
+  readonly runs: Runs
+  readonly tokens: Tokens
+  readonly voter: Voter
+  readonly allowsSplit: boolean
 }
 
-export class Leases implements AttemptParts, RunParts {
+export class Leases implements AttemptParts {
   /** Counts the calls of this node, until they give up or release their key. */
   readonly budget: Budget
   /** The waits of jobs. Those of locks end later, since work that has begun may need a lock. */
   readonly pauses: WaitGroup
-  readonly settling: Settling
-  readonly stalls: Stalls
-  readonly voter: Voter
   readonly client: VoterClient
-  readonly host: TableHost
+  readonly council: Council
   readonly faults: Faults
-  readonly random: Random
-  readonly #lockPauses: WaitGroup
   readonly held: HeldLeases
+  readonly host: TableHost
+  readonly random: Random
+  readonly reports: Reports
+  readonly runs: Runs
+  readonly stalls: Stalls
+  readonly tokens: Tokens
+  readonly voter: Voter
   lostCount = 0
-  readonly #followOwners: () => void
+  readonly #allowsSplit: boolean
+  readonly #lockPauses: WaitGroup
+  readonly #votes: VoteQueue
+  /** The calls that wait for the first term that this node learns. */
+  readonly #awaitingTerm = new Set<() => void>()
+  #termDueMs: Millis | undefined
   #waitingCalls = 0
   #readyUntilMs = 0
-  readonly #votes: VoteQueue
 
-  constructor(tables: Tables, { faults, followOwners, limits, mayBeSought }: LeasesParts) {
-    const { host } = tables
+  constructor({ host, council, faults, limits, runs, tokens, voter, allowsSplit }: LeasesParts) {
     this.host = host
+    this.council = council
     this.faults = faults
-    this.#followOwners = followOwners
+    this.runs = runs
+    this.tokens = tokens
+    this.voter = voter
+    this.#allowsSplit = allowsSplit
     this.random = new Random(host.clock.seed())
     this.budget = tableBudget(limits)
     this.pauses = new WaitGroup(host.clock)
-    this.#votes = new VoteQueue(this.budget, this.pauses)
-    this.settling = new Settling({ host, mayBeSought })
-    this.voter = new Voter(tables, tableBudget(limits), this.settling)
-    this.client = new VoterClient(host, this.voter.batches)
-    this.stalls = new Stalls(host)
     this.#lockPauses = new WaitGroup(host.clock)
+    this.#votes = new VoteQueue(this.budget, this.pauses)
+    this.client = new VoterClient(host, council, (requests) =>
+      voter.answer(requests, host.selfName),
+    )
+    this.reports = new Reports(this)
+    this.stalls = new Stalls(host)
     this.held = new HeldLeases(host.clock, this.budget)
+    council.onChange(() => this.#followCouncil())
+  }
+
+  /** A majority is the default. Only where each side of a partition may go on does it need a count. */
+  minimumOf(quorum: Call['quorum']): number {
+    if (quorum !== 'majority') return quorum ?? 0
+    return this.#allowsSplit ? majorityOf(this.host.roster.size) : 0
   }
 
   pausesOf({ kind }: Call): WaitGroup {
@@ -117,21 +149,20 @@ export class Leases implements AttemptParts, RunParts {
     }
   }
 
+  /** A claim is a job without work. It is true only when a quorum knows its end, since a crash must not free the key. */
   async #claim(wait: CallWait, ttlMs: Millis): Promise<boolean> {
     const { clock } = this.host
     const { call } = wait
-    const run = new Run(this, call)
-    const withinMs = decideMs(call, ttlMs)
-    const options = { stage: 'done', claimMs: ttlMs, withinMs, line: 'none' } as const
-    const outcome = await new Attempt(this, run, options).decide(wait)
-    this.stalls.note(call, outcome)
-    if (outcome.kind === 'lost') return false
-    if (outcome.kind !== 'won') throw errorOf(call, outcome)
-    void run.finish(outcome.claim.untilMs - clock.now())
-    // The report must leave the process before the caller can block it.
-    await nextIteration(clock)
+    const lease = await this.#attempt(wait, 'none', decideMs(call, ttlMs))
+    if (!(lease instanceof Lease)) {
+      if (lease.kind === 'lost') return false
+      throw errorOf(call, lease)
+    }
+    const endMs = clock.now() + ttlMs
+    const safeMs = LEASE_MS / 2 - lease.ageMs
+    if (!(await lease.finish(ttlMs, false, safeMs))) throw errorOf(call, { kind: 'undecided' })
     // If this process was paused in between, another node may have the key now.
-    if (clock.now() < outcome.claim.untilMs) return true
+    if (clock.now() < endMs) return true
     const text = `${titleOf(call)}: its ttlMs of ${ttlMs} was over before the members had answered; use a longer one`
     throw new HearsayError('HEARSAY_TIMEOUT', text)
   }
@@ -141,7 +172,7 @@ export class Leases implements AttemptParts, RunParts {
     const attempt = (wait: CallWait) => this.#attempt(wait, 'none', decideMs(call, ttlMs))
     const taken = await this.#vote(call, ttlMs, attempt)
     if (taken instanceof Lease) return taken
-    if (taken.kind === 'lost') return taken.claim
+    if (taken.kind === 'lost' && taken.claim !== undefined) return taken.claim
     throw errorOf(call, taken)
   }
 
@@ -187,18 +218,12 @@ export class Leases implements AttemptParts, RunParts {
         // A try takes no place, which would keep the next try from a free lock.
         if (call.isTry) throw timedOut(call, delay)
         wait.noteDelay(delay)
-        if (delay.reason === 'busy' && !this.#isCrowded(call))
-          this.client.awaitKey(call.key, {
-            lostTurns: turns++,
-            ownTurnMs: this.voter.lines.ownTurnMs,
-            hasBacklog: wait.hasBacklog,
-            isFailing: wait.isFailing(this.voter.lines.ownTurnMs),
-          })
+        if (delay.reason === 'busy' && !this.#isCrowded(call)) this.#callDeputy(wait, turns++)
         await this.#awaitTurn(wait)
       }
       const taken = await this.#attempt(wait, delay ? 'turn' : 'arriving', DECIDE_MS_MIN)
       if (taken instanceof Lease) return taken
-      if (taken.kind === 'lost' && isFinished(taken.claim)) return taken.claim
+      if (taken.kind === 'lost' && taken.claim && isFinished(taken.claim)) return taken.claim
       // The next turn may come at once, before the timer of its wait.
       const { timeoutMs, wholeMs } = wait.rest()
       if (delay !== undefined && timeoutMs === 0) throw timedOut(call, delayOf(taken), wholeMs)
@@ -224,6 +249,22 @@ export class Leases implements AttemptParts, RunParts {
     return !call.isTry && this.voter.lines.isAwaited(call.key)
   }
 
+  /** Names this node to the deputy of a key. Each turn that won nothing doubles its idle limit. */
+  #callDeputy(wait: CallWait, lostTurns: number): void {
+    const { paths } = this.host
+    const { ownTurnMs } = this.voter.lines
+    const [root, deputy, third] = this.council.seatsFor(wait.call.key)
+    if (!root || !deputy || !third || paths.isDoubted(deputy)) return
+    const firstMs = Math.max(2 * paths.lateAfterMs(root), ownTurnMs)
+    const awaits = {
+      key: wait.call.key,
+      patienceMs: backOffMs(lostTurns, firstMs, LEASE_MS),
+      hasBacklog: wait.hasBacklog || undefined,
+      isFailing: wait.isFailing(ownTurnMs) || undefined,
+    }
+    this.client.send(deputy, { awaits })
+  }
+
   #awaitTurn(wait: CallWait): Promise<void> {
     const { call } = wait
     const group = this.pausesOf(call)
@@ -239,7 +280,7 @@ export class Leases implements AttemptParts, RunParts {
    * call's limits. Only the join counts against them, since no caller can shorten the wait after it.
    */
   async joined(call: Call, earlier?: () => Limits): Promise<() => Limits> {
-    const { clock, ready, roster } = this.host
+    const { clock, ready } = this.host
     const { kind, signal } = call
     const pauses = this.pausesOf(call)
     let rest = earlier ?? remaining(clock, call)
@@ -252,16 +293,33 @@ export class Leases implements AttemptParts, RunParts {
     } catch (error) {
       throw withReason(error, call, UNANSWERED)
     }
-    const settling = this.settling.wait(call, pauses)
-    if (settling !== undefined) {
+    if (this.council.term === undefined && !this.#isCrowded(call)) {
       const limits = rest()
-      await settling
+      await this.#awaitTerm(call)
       rest = remaining(clock, limits)
     }
     pauses.throwIfEnded()
-    if (!this.settling.isStarting && Number.isFinite(roster.metMs))
-      this.#readyUntilMs = clock.now() + READY_MS
+    if (this.council.term !== undefined) this.#readyUntilMs = clock.now() + READY_MS
     return rest
+  }
+
+  /** A healthy cluster has its council within this wait. After it, calls use their own limits, and name the cause. */
+  #awaitTerm(call: Call): Promise<unknown> | undefined {
+    const { clock } = this.host
+    this.#termDueMs ??= clock.now() + FIRST_TERM_MS
+    const timeoutMs = this.#termDueMs - clock.now()
+    this.council.doubt()
+    if (timeoutMs <= 0) return undefined
+    const begin = ({ resolve }: Settle<void>) => {
+      this.#awaitingTerm.add(resolve)
+      return () => void this.#awaitingTerm.delete(resolve)
+    }
+    return wait({
+      clock,
+      waiting: { signal: call.signal, timeoutMs },
+      group: this.pausesOf(call),
+      begin,
+    })
   }
 
   async #attempt(
@@ -269,63 +327,57 @@ export class Leases implements AttemptParts, RunParts {
     line: AttemptOptions['line'],
     withinMs: Millis,
   ): Promise<Lease | Miss> {
+    const { clock } = this.host
     const { call } = wait
-    const { leaseMs = LEASE_MS } = call
     const pauses = this.pausesOf(call)
-    const run = new Run(this, call)
-    const options = { stage: 'running', claimMs: leaseMs, withinMs, line } as const
-    const startMs = this.host.clock.now()
-    const outcome = await new Attempt(this, run, options).decide(wait)
-    if (line !== 'none') this.voter.lines.noteVote(this.host.clock.now() - startMs)
+    const startMs = clock.now()
+    const outcome = await new Attempt(this, wait, { withinMs, line }).decide()
+    if (line !== 'none') this.voter.lines.noteVote(clock.now() - startMs)
     this.stalls.note(call, outcome)
     if (outcome.kind !== 'won') return outcome
-    const lease = this.#hold(call, run, outcome.claim)
-    const mayBegin = () => lease.loss === undefined && this.host.clock.now() < outcome.claim.untilMs
-    if (mayBegin() && pauses.ended === undefined) {
-      // No call gives up because of a lock, so its voters need not know that it begins.
-      if (call.kind === 'lock') return lease
+    const lease = this.#hold(outcome.run)
+    if (lease.loss === undefined && pauses.ended === undefined) {
+      // No call gives up because of a lock, and a claim reports its end at once.
+      if (call.kind === 'lock' || call.kind === 'claim') return lease
       // Rivals give up at this report, so the job has begun, and the call's limits no longer apply.
       void lease.renew()
       // The report must leave the process before the job can block it.
-      await nextIteration(this.host.clock)
-      if (mayBegin()) return lease
+      await nextIteration(clock)
+      if (lease.loss === undefined) return lease
     }
     lease.release()
     pauses.throwIfEnded()
     return { kind: 'undecided' }
   }
 
-  #hold(call: Call, run: Run, claim: Claim): Lease {
-    const { kind, leaseMs = LEASE_MS } = call
-    const { clock, logger, roster } = this.host
+  #hold(run: Run): Lease {
+    const { call } = run
+    const { clock, logger } = this.host
     const lease: Lease = new Lease({
       run,
       clock,
-      leaseMs,
-      claim,
+      leaseMs: call.leaseMs ?? LEASE_MS,
       onLost: ({ message }) => {
         this.lostCount++
         this.faults.count('lease', titleOf(call))
         logger.warn({ why: message }, 'a job has lost its lease, and its signal aborts')
       },
-      endsInBlock: claim.hasQuorum || kind === 'lock',
       onEnd: (releasedRun) => this.held.delete(lease, releasedRun),
     })
     this.held.add(lease, call)
-    roster.announceBootId()
-    this.#followOwners()
     return lease
   }
 
   // ---- following the node -----------------------------------------------------------------
 
-  memberChanged(name: string, hasRestarted: boolean): void {
-    this.voter.memberChanged(name, hasRestarted)
-  }
-
-  /** Renews all leases at their new voters, which may know of a second run. */
-  ownersChanged(): void {
-    for (const lease of this.held) void lease.renew()
+  /** Renews all leases at the new seats, so that these learn of the release too. */
+  #followCouncil(): void {
+    const { isBarred, term } = this.council
+    if (term !== undefined) for (const resolve of this.#awaitingTerm) resolve()
+    for (const lease of [...this.held]) {
+      if (isBarred) lease.lose(BARRED)
+      else void lease.renew()
+    }
   }
 
   /** The number of jobs that have not ended. */
@@ -356,7 +408,7 @@ export class Leases implements AttemptParts, RunParts {
     this.pauses.end(error)
     this.#lockPauses.end(error)
     for (const lease of this.held) lease.abortWithNode(error)
-    this.voter.close()
+    this.reports.close(error)
     for (const lease of this.held) lease.abandon()
   }
 }

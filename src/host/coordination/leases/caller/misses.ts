@@ -10,10 +10,15 @@ import { type Call, titleOf } from './call.ts'
 
 /** The outcome of an attempt that has not won. */
 export type Miss =
-  /** `claim` is that of the rival. For a job that uses no line, the rival has begun. */
-  | { readonly kind: 'lost'; readonly claim: Claim }
-  | ({ readonly kind: 'too-few' } & Shortfall)
+  /** `claim` is that of the rival, or undefined if other calls wait for a free key. For a job that uses no line, the rival has begun. */
+  | { readonly kind: 'lost'; readonly claim: Claim | undefined }
+  | ({ readonly kind: 'too-few' } & NoQuorum)
   | { readonly kind: 'undecided' }
+
+export interface NoQuorum extends Shortfall {
+  /** The finding of the council, with the next step. */
+  readonly why: string | undefined
+}
 
 /** Why a call still waits. */
 export interface DelayCause {
@@ -44,13 +49,16 @@ export function heldBy(holder: string): DelayCause {
   return busy(`${holder || 'another member'} had the key`)
 }
 
-export function noQuorumText({ reached, needed }: Shortfall): string {
-  return `too few members answered (${reached} of ${needed}); start members that accept connections, or remove failed ones with \`hearsay remove\``
+export function noQuorumText({ reached, needed, why }: NoQuorum): string {
+  return (
+    why ??
+    `too few members answered (${reached} of ${needed}); start members that accept connections, or check the network`
+  )
 }
 
 export function delayOf(miss: Miss): DelayCause {
   if (miss.kind === 'too-few') return { reason: 'silent', text: noQuorumText(miss) }
-  return miss.kind === 'lost' ? heldBy(miss.claim.holder) : UNDECIDED
+  return miss.kind === 'lost' ? heldBy(miss.claim?.holder ?? '') : UNDECIDED
 }
 
 export function errorOf(call: Call, miss: Miss): HearsayError {

@@ -1,207 +1,112 @@
-// One run of this process, and all that it sends to the voters of its key. An attempt (attempt.ts) uses it to
-// win the key. Its lease (lease.ts) then renews the key, and at last finishes or releases it.
+// One bid of this process for a key and, if it wins, the work that follows. An attempt (attempt.ts) makes a run for
+// each round. The lease of the winner (lease.ts) then renews the key, and at last finishes or releases it.
 //
 // Invariant: each member that has received a claim of the run also receives its end. That includes silent
-// members, since the claim may have arrived, and members that are no voters any more.
+// members, since the claim may have arrived, and members that have lost their seat.
 
 import type { Millis } from '../../../../core/index.ts'
-import { FEW } from '../../hand-over/roster.ts'
+import type { Council } from '../../council/council.ts'
+import type { Tokens } from '../../council/tokens.ts'
 import type { TableHost } from '../../hand-over/table.ts'
-import { TIE_MS } from '../../hand-over/times.ts'
-import {
-  type Claim,
-  endsWithSuccessor,
-  hasBegun,
-  isFinished,
-  type Stage,
-} from '../protocol/claims.ts'
-import { ALL, HORIZON, NEAREST, PANEL_SIZE } from '../protocol/rule.ts'
-import type { OpenRun } from '../protocol/run-news.ts'
-import type { AskOptions, VoterClient } from '../protocol/voter-client.ts'
+import { ASK_MS } from '../../hand-over/times.ts'
+import { type Claim, isFinished, type Stage } from '../protocol/claims.ts'
+import type { OpenRun, Runs } from '../protocol/runs.ts'
+import type { VoterClient } from '../protocol/voter-client.ts'
 import type { Voter } from '../voter/voter.ts'
 import { holdRound, type Round, type Verdict } from './ballot.ts'
 import type { Call } from './call.ts'
-
-/** A shorter time may be over when a claim arrives. */
-const SHORT_TTL_MS = 1000
+import type { Reports } from './reports.ts'
 
 export interface RunParts {
   readonly host: TableHost
+  readonly client: VoterClient
+  readonly council: Council
+  readonly reports: Reports
+  readonly runs: Runs
+  readonly tokens: Tokens
   /** This node's own voter. */
   readonly voter: Voter
-  readonly client: VoterClient
+  /** The number of members that must agree for this value of the option `quorum`. */
+  minimumOf(quorum: Call['quorum']): number
 }
-
-type RoundOptions = Pick<AskOptions, 'timeoutMs' | 'yields'> &
-  Partial<Pick<Round, 'awaitsAll' | 'isOrdered' | 'onRival'>>
 
 export class Run {
   readonly call: Call
+  readonly token: number
+  /** The claim with which it has asked. */
+  readonly bid: Claim
   readonly #parts: RunParts
   readonly #open: OpenRun
-  readonly #address: string
-  readonly #sinceMs: Millis
-  /** The last other member that has answered, and when it was asked. Only a pair of members needs that. */
-  #contact = { member: '', askedMs: 0 }
-  #hasEnded = false
 
-  constructor(parts: RunParts, call: Call) {
-    const { clock, roster, selfName } = parts.host
+  constructor(parts: RunParts, call: Call, leaseMs: Millis) {
     this.call = call
+    this.token = parts.tokens.propose()
     this.#parts = parts
-    this.#open = parts.voter.runs.begin()
-    this.#address = String(roster.view(selfName)?.address)
-    this.#sinceMs = Math.round(clock.now() + clock.wallOffset())
+    this.#open = parts.runs.begin()
+    this.bid = this.#claim('tentative', leaseMs)
   }
 
   /** A claim of this run that lasts for `ms` from now. */
-  claim(stage: Stage, ms: Millis, isTentative?: true): Claim {
-    const { clock, selfName } = this.#parts.host
-    const { key, kind, leaseMs, quorum } = this.call
-    return {
-      key,
+  #claim(stage: Stage, ms: Millis, hasFailed = false): Claim {
+    const { clock, roster, selfName } = this.#parts.host
+    this.#open.claim = {
+      key: this.call.key,
       run: this.#open.id,
       holder: selfName,
-      address: this.#address,
+      address: stage === 'done' ? '' : roster.ownAddress,
       stage,
-      hasQuorum: quorum !== undefined,
-      isFirm: leaseMs !== undefined || kind === 'lock' || undefined,
-      isTentative,
-      hasFailed: undefined,
-      sinceMs: this.#sinceMs,
+      hasFailed,
       untilMs: clock.now() + ms,
-      placed: undefined,
     }
+    return this.#open.claim
   }
 
-  /** Asks the voters to accept a claim. */
-  ask(
-    claim: Claim,
-    { awaitsAll = false, isOrdered = false, onRival, timeoutMs, yields }: RoundOptions,
-  ): Promise<Verdict> {
-    const { host, voter } = this.#parts
-    const { clock, paths, roster } = host
-    const { key, quorum } = this.call
-    const hasWon = hasBegun(claim)
-    const known = hasWon ? undefined : voter.claimOf(key)
-    if (known && isFinished(known))
-      return Promise.resolve({ kind: 'lost', to: known, wasAhead: false })
-    const panel = roster.voters(key, PANEL_SIZE)
-    const options = { hasWon, timeoutMs, yields, panel: claim.hasQuorum ? undefined : panel }
-    // All members keep a key with a quorum. An outdated rival at one of them must not stop it.
-    const goesToAll = claim.hasQuorum && claim.stage !== 'asked'
-    return holdRound({
-      host,
-      claim,
-      quorum,
+  take(yields: boolean, options: Pick<Round, 'askMs' | 'isOrdered'>): Promise<Verdict> {
+    const known = this.#parts.voter.claimOf(this.call.key)
+    if (isFinished(known)) return Promise.resolve({ kind: 'lost', to: known, wasAhead: false })
+    return this.#ask({ put: this.bid, token: this.token, yields: yields || undefined }, options)
+  }
+
+  /** The first renewal also reports that the run has begun. */
+  renew(leaseMs: Millis): Promise<Verdict> {
+    const { recipients } = this.#open
+    for (const member of recipients)
+      if (this.#parts.host.roster.view(member) === undefined) recipients.delete(member)
+    return this.#ask({ put: this.#claim('running', leaseMs) }, { askMs: ASK_MS, isOrdered: false })
+  }
+
+  #ask(request: Round['request'], { askMs, isOrdered }: Pick<Round, 'askMs' | 'isOrdered'>) {
+    const minimum = this.#parts.minimumOf(this.call.quorum)
+    return holdRound(this.#parts, {
+      request,
+      askMs,
       isOrdered,
-      awaitsAll,
-      members: goesToAll ? roster.voters(key, ALL) : panel.slice(0, NEAREST),
-      isRenewal: hasWon || goesToAll,
-      onRival,
-      ask: (member) => this.#askMember(member, claim, options),
-      ownView: () => voter.panels.viewOf(key),
-      horizon: () => roster.voters(key, HORIZON),
-      isCutOff: (name) => clock.now() >= (paths.faultOf(name)?.sinceMs ?? Infinity) + TIE_MS,
-      isInContact: (name) =>
-        name === this.#contact.member && claim.untilMs <= this.#contact.askedMs + TIE_MS,
+      minimum,
+      recipients: this.#open.recipients,
     })
   }
 
-  async #askMember(member: string, claim: Claim, options: AskOptions) {
-    const { client, host, voter } = this.#parts
-    const askedMs = host.clock.now()
-    // A round may still be looking for voters, which would get no news of the end.
-    if (this.#hasEnded && !isFinished(claim)) return undefined
-    // A vote that came late would only keep other runs from the key.
-    if (!options.hasWon && host.paths.isDoubted(member)) return undefined
-    this.#open.recipients.add(member)
-    try {
-      const vote = await host.paths.unlessDoubted(member, client.ask(member, claim, options))
-      if (member !== host.selfName) this.#contact = { member, askedMs }
-      return vote
-    } catch {
-      if (isFinished(claim)) voter.spread(claim)
-      return undefined
-    }
-  }
-
-  // ---- before it has won ------------------------------------------------------------------
-
-  /** Whether a claim is left over from an earlier process with the name of this node. */
-  isLeftOver(claim: Claim): boolean {
-    const { host, voter } = this.#parts
-    if (claim.holder !== host.selfName || voter.runs.isOwn(claim.run)) return false
-    return endsWithSuccessor(claim, this.#address)
-  }
-
-  releaseLeftOver({ run }: Claim): void {
-    const { key, quorum } = this.call
-    this.#release(run, this.#parts.host.roster.voters(key, quorum === undefined ? FEW : ALL))
-  }
-
-  /** Withdraws votes and tentative claims. Unlike after a release, the run may ask again. */
-  withdraw(): void {
-    const { id: run, recipients } = this.#open
-    const { key, quorum } = this.call
-    for (const member of recipients)
-      this.#parts.client.withdraw(member, { key, run }, quorum !== undefined)
-    recipients.clear()
-  }
-
-  giveUp(): void {
-    this.#hasEnded = true
-    this.withdraw()
-    this.#parts.voter.runs.end(this.#open)
-  }
-
-  // ---- after it has won -------------------------------------------------------------------
-
-  /** Resolves with whether enough members have confirmed. The first renewal also reports that the run has begun. */
-  async renew(leaseMs: Millis, onRival: (rival: Claim) => void): Promise<boolean> {
-    const { roster } = this.#parts.host
-    const { recipients } = this.#open
-    const claim = this.claim('running', leaseMs)
-    for (const member of recipients)
-      if (roster.view(member) === undefined) recipients.delete(member)
-    this.#open.claim = claim
-    return (await this.ask(claim, { onRival })).kind === 'won'
-  }
-
-  /** Reports that the job has ended: its key stays taken for this time. */
-  async finish(ttlMs: Millis, hasFailed = false): Promise<void> {
-    const { host, voter } = this.#parts
-    const claim = { ...this.claim('done', ttlMs), hasFailed: hasFailed || undefined }
-    const asked = new Set(host.roster.voters(claim.key, claim.hasQuorum ? ALL : NEAREST))
-    this.#hasEnded = true
-    voter.runs.end(this.#open, claim)
+  /** Reports that the job has ended: its key stays taken for this time. Resolves when a quorum knows that. */
+  finish(ttlMs: Millis, hasFailed: boolean): Promise<boolean> {
+    const { client, council, host, reports, runs, voter } = this.#parts
+    const claim = this.#claim('done', ttlMs, hasFailed)
+    const seats = council.seatsFor(claim.key)
+    runs.end(this.#open, host.clock.now(), claim)
     voter.keepOwn(claim)
-    // The caller may ask for a short-lived key again at once, and a late voter would still name this run.
-    const confirming = this.ask(claim, {
-      awaitsAll: ttlMs < SHORT_TTL_MS && !claim.hasQuorum,
-    })
-    for (const member of new Set([...this.#recipientsOfEnd(), ...voter.onOtherHost(claim)])) {
-      if (!asked.has(member)) void this.#askMember(member, claim, { hasWon: true, panel: [] })
-    }
-    if ((await confirming).kind !== 'won' || claim.hasQuorum) voter.spread(claim)
+    for (const member of this.#open.recipients)
+      if (!seats.includes(member)) client.send(member, { put: claim })
+    return reports.send(claim)
   }
 
-  /** Frees the key. */
-  release(): void {
-    this.#hasEnded = true
-    this.#parts.voter.runs.end(this.#open)
-    this.#release(this.#open.id, this.#recipientsOfEnd())
-  }
-
-  #release(run: string, members: Iterable<string>): void {
-    for (const member of members) this.#parts.client.release(member, { key: this.call.key, run })
-  }
-
-  /** Adds the present voters, which may have received the claim by a hand-over. */
-  #recipientsOfEnd(): ReadonlySet<string> {
-    const { recipients } = this.#open
-    for (const member of this.#parts.host.roster.nearest(this.call.key, NEAREST))
-      recipients.add(member)
-    return recipients
+  /** Frees the key. Without `hasWon`, the run withdraws its bid. */
+  release(hasWon = true): void {
+    const { client, council, host, runs } = this.#parts
+    const { id: run, recipients } = this.#open
+    const request = { free: { key: this.call.key, run }, hasWon }
+    runs.end(this.#open, host.clock.now())
+    // The present seats may have received a copy.
+    if (hasWon) for (const seat of council.seatsFor(this.call.key)) recipients.add(seat)
+    for (const member of recipients) client.send(member, request)
+    recipients.clear()
   }
 }

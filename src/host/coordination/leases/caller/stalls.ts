@@ -8,9 +8,8 @@ import { NAMES_MAX } from '../../../reports/activity/rows.ts'
 import { ExpiringRows } from '../../hand-over/expiring-rows.ts'
 import type { TableHost } from '../../hand-over/table.ts'
 import type { Outcome } from './attempt.ts'
-import type { Shortfall } from './ballot.ts'
 import type { Call } from './call.ts'
-import { noQuorumText } from './misses.ts'
+import { type NoQuorum, noQuorumText } from './misses.ts'
 
 /** A nightly job is still reported on the next day, unless the members have changed. */
 const KEPT_MS = 86_400_000
@@ -46,12 +45,12 @@ export class Stalls {
     return rows.filter(lasts).map(({ stall }) => stall)
   }
 
-  #add(name: string, { reached, needed }: Shortfall): void {
+  #add(name: string, { reached, needed, why }: NoQuorum): void {
     const { clock, roster } = this.#host
     const nowMs = clock.now()
     const stall = { name, reached, needed }
     const living = roster.names.size
-    const fields = { job: name, why: noQuorumText(stall) }
+    const fields = { job: name, why: noQuorumText({ reached, needed, why }) }
     warnEachMinute(this.#host, fields, 'a job lacks its quorum, and does not run', name)
     const untilMs = nowMs + (living < needed ? KEPT_MS : MINUTE_MS)
     this.#rows.setEvicting(name, { stall, untilMs, living, size: roster.size }, nowMs)

@@ -1,20 +1,28 @@
-// Chooses the member at which this node waits for a key. The members nearest to the key form a tree
-// with its first voter as the root, and all others spread over that tree.
+// Chooses the member at which this node waits for a key. The seats, and then the members nearest to the key, form a
+// tree with the first seat as its root. All other members spread over that tree.
 
 import { Rendezvous } from '../../../base/rendezvous.ts'
 import { FEW } from '../../hand-over/roster.ts'
 import type { TableHost } from '../../hand-over/table.ts'
-import { NEAREST } from '../protocol/rule.ts'
 
 const FAN_OUT = 8
+const PARENTS = 3
 
 /**
- * The parent of this node, and two substitutes. Empty for the root. Each is nearer to the key than this
- * node, so members with different views form no cycle.
+ * The parent of this node, and two substitutes. Empty for the root. Each ranks before this node, so members with
+ * different views of one term form no cycle.
  */
-export function parentsOf({ roster, selfName }: TableHost, key: string): readonly string[] {
+export function parentsOf(
+  { roster, selfName }: TableHost,
+  seats: readonly string[],
+  key: string,
+): readonly string[] {
   const innerCount = Math.ceil((roster.names.size + roster.leaves.size) / FEW)
-  const ranked = roster.nearest(key, innerCount + NEAREST - 1)
+  const nearest = roster.nearest(key, innerCount + PARENTS - 1)
+  const ranked = [...new Set([...seats, ...nearest])].slice(
+    0,
+    Math.max(seats.length, innerCount + PARENTS - 1),
+  )
   const rank = ranked.indexOf(selfName)
   // A busy member accepts connections slowly, so those near the root serve only other inner members.
   const lowest = ranked.slice(Math.floor(innerCount / FAN_OUT), innerCount)
@@ -22,5 +30,5 @@ export function parentsOf({ roster, selfName }: TableHost, key: string): readonl
     rank >= 0
       ? Math.max(0, Math.floor((rank - 1) / FAN_OUT))
       : ranked.indexOf(new Rendezvous(lowest).first(selfName) ?? '')
-  return ranked.slice(first, rank >= 0 ? rank : undefined).slice(0, NEAREST)
+  return ranked.slice(first, rank >= 0 ? rank : undefined).slice(0, PARENTS)
 }

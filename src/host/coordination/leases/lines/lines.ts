@@ -1,5 +1,5 @@
 // The lines in which calls wait for a taken key. A line holds calls of this node, and members that have
-// a line of their own. It takes one place in the line of its parent. The root is a voter: when the key
+// a line of their own. It takes one place in the line of its parent. The root is a seat: when the key
 // becomes free there, it passes one turn down the tree, and the call that gets it asks for the key.
 //
 // Invariant: a line with waiters has a place at its parent, or gives turns itself. A turn is only a hint,
@@ -12,11 +12,11 @@ import { answerWaitMs } from '../../../../core/base/waits.ts'
 import type { Millis } from '../../../../core/index.ts'
 import type { Alarm } from '../../../base/clock.ts'
 import { fieldsOf, textOf } from '../../../base/fields.ts'
+import type { Council } from '../../council/council.ts'
 import type { TableHost } from '../../hand-over/table.ts'
-import { ASK_MS, PAUSE_MS_MAX, PAUSE_MS_MIN } from '../../hand-over/times.ts'
+import { ASK_MS, PAUSE_MS_MAX, PAUSE_MS_MIN, RENEW_SHARE } from '../../hand-over/times.ts'
 import { KEY_LENGTH_MAX } from '../protocol/claim-messages.ts'
-import { CLAIMS_MAX, type Claim, isFinished, RENEW_SHARE } from '../protocol/claims.ts'
-import { NEAREST } from '../protocol/rule.ts'
+import { CLAIMS_MAX, type Claim, isFinished } from '../protocol/claims.ts'
 import { parentsOf } from './line-tree.ts'
 
 const ENTER_REQUEST = 'hearsay:once-wait'
@@ -50,10 +50,19 @@ interface Line {
   deputyTurnMs: Millis
 }
 
+export interface LinesParts {
+  readonly host: TableHost
+  readonly council: Pick<Council, 'doubt' | 'isSeat' | 'seatsFor' | 'term'>
+  readonly claimOf: (key: string) => Claim | undefined
+  /** Receives the run for which a root waits. */
+  readonly onBlocked: (claim: Claim) => void
+}
+
 export class Lines {
   /** How long a turn of this node may take, judged by its last vote. The shortest round trip hides jitter and load. */
   ownTurnMs: Millis = 0
   readonly #host: TableHost
+  readonly #council: LinesParts['council']
   readonly #claimOf: (key: string) => Claim | undefined
   readonly #onBlocked: (claim: Claim) => void
   readonly #lineByKey = new Map<string, Line>()
@@ -61,12 +70,8 @@ export class Lines {
   readonly #changed = new Set<string>()
   #isClosed = false
 
-  /** `onBlocked` receives the run for which a root waits. */
-  constructor(
-    host: TableHost,
-    claimOf: (key: string) => Claim | undefined,
-    onBlocked: (claim: Claim) => void,
-  ) {
+  constructor({ host, council, claimOf, onBlocked }: LinesParts) {
+    this.#council = council
     this.#onBlocked = onBlocked
     this.#host = host
     this.#claimOf = claimOf
@@ -114,6 +119,15 @@ export class Lines {
     this.#changed.add(name)
   }
 
+  /** The lines get other roots. */
+  termChanged(): void {
+    for (const line of this.#lineByKey.values()) {
+      line.renewMs = 0
+      line.nextTurnMs = 0
+      if (line.untilMsByWaiter.size > 0) this.#update(line)
+    }
+  }
+
   close(): void {
     this.#isClosed = true
     for (const { alarm } of this.#lineByKey.values()) alarm.clear()
@@ -125,12 +139,8 @@ export class Lines {
   /** Returns false without room. The member then waits elsewhere. */
   #admit({ key, turnMs }: ReturnType<typeof read>, member: string): boolean {
     if (this.#lineByKey.size >= CLAIMS_MAX && !this.#lineByKey.has(key)) return false
-    // A boot id is a rumor to all members. Waiters notice the end of a lower parent by its connection.
-    const { roster, selfName } = this.#host
-    const voters = roster.nearest(key, NEAREST)
-    if (voters.includes(selfName)) roster.announceBootId()
     const line = this.#add(key, member, this.#host.clock.now() + PLACE_MS)
-    if (member === voters[1]) line.deputyTurnMs = turnMs
+    if (member === this.#council.seatsFor(key)[1]) line.deputyTurnMs = turnMs
     return true
   }
 
@@ -197,10 +207,10 @@ export class Lines {
 
   async #takePlace(line: Line): Promise<void> {
     const { key, silent } = line
-    const { paths, request, roster, selfName } = this.#host
-    const parents = parentsOf(this.#host, key)
-    // The wait for a suspect could outlast a short lease. Among many only voters move, or load would send all to them.
-    const skipsSuspects = roster.isFew || roster.nearest(key, NEAREST).includes(selfName)
+    const { paths, request, roster } = this.#host
+    const parents = parentsOf(this.#host, this.#council.seatsFor(key), key)
+    // The wait for a suspect could outlast a short lease. Among many only seats move, or load would send all to them.
+    const skipsSuspects = roster.isFew || this.#council.isSeat
     for (const name of parents)
       if (paths.isDoubted(name) || (skipsSuspects && roster.view(name)?.status === 'suspect'))
         silent.add(name)
@@ -221,11 +231,10 @@ export class Lines {
 
   /** Gives a turn as the root, if one is due. Returns when to look again. */
   #serve(line: Line, nowMs: Millis): Millis {
-    const { roster, selfName } = this.#host
     if (nowMs < line.nextTurnMs) return line.nextTurnMs
-    // Without a reachable parent, the root may be no voter. It then tries each second.
-    const isVoter = roster.nearest(line.key, NEAREST).includes(selfName)
-    const claim = isVoter ? this.#claimOf(line.key) : undefined
+    // Without a reachable parent or a term, the root may have no seat. It then tries each second.
+    if (this.#council.term === undefined) this.#council.doubt()
+    const claim = this.#council.isSeat ? this.#claimOf(line.key) : undefined
     if (claim === undefined) {
       line.nextTurnMs = nowMs + this.#turnMs(line)
       void this.#passTurn(line).then((isUsed) => isUsed || this.keyChanged(line.key, 'ended'))
@@ -241,8 +250,8 @@ export class Lines {
 
   /** The deputy passes over a late member (deputy.ts). The root does so only where no deputy could, since two turns collide. */
   #turnMs(line: Line): Millis {
-    const { paths, roster } = this.#host
-    const [, deputy] = roster.nearest(line.key, NEAREST)
+    const { paths } = this.#host
+    const [, deputy] = this.#council.seatsFor(line.key)
     const fullMs = answerWaitMs(paths, TURN_MS)
     if (deputy === undefined || this.#first(line) !== deputy) return fullMs
     return Math.min(fullMs, 2 * paths.lateAfterMs(deputy) + line.deputyTurnMs)

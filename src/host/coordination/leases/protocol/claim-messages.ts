@@ -1,28 +1,33 @@
-// The messages between members about taken keys, as JSON. They contain the time that is left, because
-// the clocks of members differ.
+// The messages between a caller and a seat, as JSON. They contain the time that is left, because the clocks of members
+// differ. A message has several requests, and its reply a result for each. The readers throw if a message is wrong.
 
 import type { Millis } from '../../../../core/index.ts'
 import { fieldsOf, listOf, numberOf, textOf } from '../../../base/fields.ts'
-import { hashOf } from '../../../base/rendezvous.ts'
-import { type Claim, LEASE_MS, RIVALS_MAX } from './claims.ts'
-import { PANEL_SIZE, type Panel } from './rule.ts'
+import { readCount, readOptionalTerm } from '../../council/messages.ts'
+import type { Term } from '../../council/term.ts'
+import { LEASE_MS } from '../../hand-over/times.ts'
+import type { Claim } from './claims.ts'
+
+export const VOTE_REQUEST = 'hearsay:vote'
+export const REQUESTS_MAX = 100
+export const KEY_LENGTH_MAX = 1024
+export const CLAIM_MS_MAX = 31 * 24 * 3_600_000
 
 export type KeyOfRun = Pick<Claim, 'key' | 'run'>
 
-/** Takes keys or extends their time, after freeing one. */
-export interface ClaimRequest {
-  readonly free?: KeyOfRun | undefined
-  /** A run that has ended with its holder, for a voter that does not know that member (unknown-holders.ts). */
-  readonly orphan?: KeyOfRun | undefined
-  readonly put: readonly Claim[]
-  /** The run has won its key before: it renews, finishes or releases it. */
-  readonly hasWon: boolean
+/** Asks for a free key with a fencing token. Without one, it renews or finishes a run that has won. */
+export interface Put {
+  readonly put: Claim
+  readonly token?: number | undefined
   /** The run gets no vote while others wait for the key. */
   readonly yields?: boolean | undefined
-  /** The hash of the caller's panel, `NO_PANEL`, or absent: see `followsPanels`. */
-  readonly view?: number | undefined
-  readonly awaits?: KeyWait | undefined
 }
+
+export type ClaimRequest =
+  | Put
+  /** Frees a key. Without `hasWon`, the run has only asked for it. */
+  | { readonly free: KeyOfRun; readonly hasWon: boolean }
+  | { readonly awaits: KeyWait }
 
 /** The sender waits for this key, and wants a turn if it stays free for this time (deputy.ts). */
 export interface KeyWait extends QueueState {
@@ -38,160 +43,98 @@ export interface QueueState {
   readonly isFailing?: boolean | undefined
 }
 
-/** For each key the run that has it now; null where there was no room. */
-export interface ClaimReply {
-  /** The number of members in the cluster, as the answering member counts. */
-  readonly size: number
-  /** Taken keys may still be on their way to the member. */
-  readonly isNew?: boolean | undefined
-  readonly claims: readonly (Claim | null)[]
-  /** The member's panels; none if it has only that of the caller. */
-  readonly panels?: readonly Panel[] | undefined
-  readonly processes?: readonly string[] | undefined
-}
-
-/** The most keys in one request. */
-export const REQUEST_CLAIMS_MAX = 500
-export const KEY_LENGTH_MAX = 1024
-export const CLAIM_MS_MAX = 31 * 24 * 3_600_000
-export const SIZE_MAX = 1_000_000
-
-/** The `view` of a request. A voter that has only the same panel need not name its members. */
-export function hashOfPanel(panel: Panel): number {
-  return hashOf(panel.join('\n')).high
-}
-
-/** The `view` of a run that follows the panels, in a request whose answer it does not read. */
-export const NO_PANEL = 0
+const WORDS = ['kept', 'awaited', 'low', 'full', 'over'] as const
 
 /**
- * Whether the sender asks the voters of earlier panels itself (rule.ts). Runs with a quorum and trustees
- * do not, so the voter must await and pass on the keys for them.
+ * The rival that has the key, or: the claim is `kept`; other calls have `awaited` the key; the token is too `low`;
+ * the table is `full`; the run is known to be `over`.
  */
-export function followsPanels({ view }: ClaimRequest): boolean {
-  return view !== undefined
+export type Result = Claim | (typeof WORDS)[number]
+
+export interface Reply {
+  /** The id of the member's term, and the term itself if that of the caller is earlier. */
+  readonly termId: string
+  readonly term: Term | undefined
+  /** Its results count as votes in that term. */
+  readonly votes: boolean
+  /** Others may grant keys without its council. */
+  readonly isBarred: boolean
+  readonly token: number
+  readonly results: readonly Result[]
 }
 
-export function writeRequest(
-  { free, orphan, put, hasWon, yields, view, awaits }: ClaimRequest,
+export function writeRequests(
+  termId: string,
+  requests: readonly ClaimRequest[],
   now: Millis,
-): object {
+): string {
+  const written = requests.map((one) =>
+    'put' in one ? { ...one, put: writeClaim(one.put, now) } : one,
+  )
+  return JSON.stringify({ termId, requests: written })
+}
+
+export function readRequests(text: string, now: Millis) {
+  const { termId, requests } = fieldsOf(JSON.parse(text))
+  const read = listOf(requests, REQUESTS_MAX).map((one) => readRequest(one, now))
+  return { termId: textOf(termId), requests: read }
+}
+
+function readRequest(value: unknown, now: Millis): ClaimRequest {
+  const { put, token, yields, free, hasWon, awaits } = fieldsOf(value)
+  if (put !== undefined) {
+    const proposed = token === undefined ? undefined : readCount(token)
+    return { put: readClaim(put, now), token: proposed, yields: yields === true }
+  }
+  const { key, run, patienceMs, hasBacklog, isFailing } = fieldsOf(free ?? awaits)
+  if (free !== undefined)
+    return { free: { key: textOf(key, KEY_LENGTH_MAX), run: textOf(run) }, hasWon: hasWon === true }
   return {
-    hasWon,
-    yields,
-    free,
-    orphan,
-    view,
-    awaits,
-    put: put.map((claim) => writeClaim(claim, now)),
+    awaits: {
+      key: textOf(key, KEY_LENGTH_MAX),
+      patienceMs: numberOf(patienceMs, 0, LEASE_MS),
+      hasBacklog: hasBacklog === true,
+      isFailing: isFailing === true,
+    },
   }
 }
 
-/** On the wire, the claims are called `slots`. With `request`, true stands for the run that has asked. */
-export function writeReply(
-  { size, isNew, claims, panels, processes }: ClaimReply,
-  now: Millis,
-  request?: ClaimRequest,
-): object {
-  const slots = claims.map(
-    (claim, at) => claim && (claim.run === request?.put[at]?.run || writeClaim(claim, now)),
-  )
-  return { size, isNew, slots, panels, processes }
+export function writeReply(reply: Reply, now: Millis): string {
+  const results = reply.results.map((one) => (typeof one === 'string' ? one : writeClaim(one, now)))
+  return JSON.stringify({ ...reply, results })
+}
+
+export function readReply(text: string, now: Millis): Reply {
+  const { termId, term, votes, isBarred, token, results } = fieldsOf(JSON.parse(text))
+  const readResult = (one: unknown) => WORDS.find((word) => word === one) ?? readClaim(one, now)
+  return {
+    termId: textOf(termId),
+    term: readOptionalTerm(term),
+    votes: votes === true,
+    isBarred: isBarred === true,
+    token: readCount(token),
+    results: listOf(results, REQUESTS_MAX).map(readResult),
+  }
 }
 
 export function writeClaim(claim: Claim, now: Millis): object {
-  const { key, run, holder, address, stage, hasQuorum, sinceMs, isFirm, isTentative, hasFailed } =
-    claim
+  const { key, run, holder, address, stage, hasFailed } = claim
   const ttlMs = Math.min(Math.max(0, Math.ceil(claim.untilMs - now)), CLAIM_MS_MAX)
   if (stage === 'done')
-    return { key, run, holder, hasQuorum, ttlMs, isTentative, hasFailed, isDone: true }
-  const isAsked = flagOf(stage === 'asked')
-  return { key, run, holder, hasQuorum, ttlMs, address, sinceMs, isAsked, isFirm, isTentative }
-}
-
-/** A row of the hand-over has all claims of a key. */
-export function writeRow(first: Claim, all: readonly Claim[], now: Millis): object {
-  const rivals = all.filter(({ run }) => run !== first.run).map((claim) => writeClaim(claim, now))
-  return rivals.length === 0 ? writeClaim(first, now) : { rivals, ...writeClaim(first, now) }
-}
-
-export function readRow(value: unknown, now: Millis): readonly Claim[] {
-  const { rivals = [] } = fieldsOf(value)
-  return [value, ...listOf(rivals, RIVALS_MAX)].map((claim) => readClaim(claim, now))
-}
-
-/** Throws if the value is not a request. */
-export function readRequest(value: unknown, now: Millis): ClaimRequest {
-  const { free, orphan, put, hasWon, yields, view, awaits } = fieldsOf(value)
-  const claims = listOf(put, REQUEST_CLAIMS_MAX).map((claim) => readClaim(claim, now))
-  return {
-    free: readFree(free),
-    orphan: readFree(orphan),
-    put: claims,
-    hasWon: hasWon === true,
-    yields: flagOf(yields),
-    view: view === undefined ? undefined : numberOf(view),
-    awaits: readAwaits(awaits),
-  }
-}
-
-function readAwaits(value: unknown): ClaimRequest['awaits'] {
-  if (value === undefined) return undefined
-  const { key, patienceMs, hasBacklog, isFailing } = fieldsOf(value)
-  return {
-    key: textOf(key, KEY_LENGTH_MAX),
-    patienceMs: numberOf(patienceMs, 0, LEASE_MS),
-    hasBacklog: flagOf(hasBacklog),
-    isFailing: flagOf(isFailing),
-  }
-}
-
-function readPanel(value: unknown): Panel {
-  return listOf(value, PANEL_SIZE).map((name) => textOf(name))
-}
-
-function readFree(value: unknown): ClaimRequest['free'] {
-  if (value === undefined) return undefined
-  const { key, run } = fieldsOf(value)
-  return { key: textOf(key, KEY_LENGTH_MAX), run: textOf(run) }
-}
-
-/** Throws if the value is not a reply. */
-export function readReply(value: unknown, now: Millis, request?: ClaimRequest): ClaimReply {
-  const { size, isNew, slots, panels, processes } = fieldsOf(value)
-  return {
-    size: numberOf(size, 0, SIZE_MAX),
-    isNew: flagOf(isNew),
-    processes: processes === undefined ? undefined : readPanel(processes),
-    panels: panels === undefined ? undefined : listOf(panels, SIZE_MAX).map(readPanel),
-    claims: listOf(slots, REQUEST_CLAIMS_MAX).map((slot, at) => {
-      const own = slot === true ? request?.put[at] : undefined
-      return slot === null ? null : (own ?? readClaim(slot, now))
-    }),
-  }
+    return { key, run, holder, ttlMs, isDone: true, hasFailed: hasFailed || undefined }
+  return { key, run, holder, ttlMs, address, isTentative: stage === 'tentative' || undefined }
 }
 
 export function readClaim(value: unknown, now: Millis): Claim {
-  const { key, run, holder, address, isAsked, isDone, hasQuorum, sinceMs, ttlMs } = fieldsOf(value)
-  const { isFirm, isTentative, hasFailed } = fieldsOf(value)
-  const unfinished = isAsked === true ? 'asked' : 'running'
+  const { key, run, holder, address, isDone, isTentative, hasFailed, ttlMs } = fieldsOf(value)
+  const unfinished = isTentative === true ? 'tentative' : 'running'
   return {
     key: textOf(key, KEY_LENGTH_MAX),
     run: textOf(run),
     holder: textOf(holder),
     address: textOf(address ?? ''),
     stage: isDone === true ? 'done' : unfinished,
-    hasQuorum: hasQuorum === true,
-    isFirm: flagOf(isFirm),
-    isTentative: flagOf(isTentative),
-    hasFailed: flagOf(hasFailed),
-    sinceMs: numberOf(sinceMs ?? 0),
+    hasFailed: hasFailed === true,
     untilMs: now + numberOf(ttlMs, 0, CLAIM_MS_MAX),
-    placed: undefined,
   }
-}
-
-/** A flag that is not set takes no room in JSON. */
-function flagOf(value: unknown): true | undefined {
-  return value === true || undefined
 }

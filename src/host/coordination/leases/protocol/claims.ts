@@ -1,22 +1,20 @@
-// The keys that this member remembers as taken, each with the run that took it. Time and the state
-// of members come in as arguments.
+// The keys that this member remembers as taken, each with the run that took it. Time and the ends of processes
+// come in as arguments. `npm run verify votes` enumerates this table together with the change of a term.
 //
-// A claim is asked, running or done, and tentative until its run has reported its begin. A lock is in use long
-// before that. Invariant: a claim that is past `asked` stays until its own run or its time ends, and `acquire`
-// refuses other runs meanwhile. Copies also arrive by hand-over, in any order, and a late one looks like a live run.
-// So a key can have several claims: answers name the first, and its rivals wait behind it. Released runs are
-// remembered for a minute, since a late copy would take the key again. `npm run verify votes` enumerates the orders.
+// A claim is tentative, then running, and at last released or done. A lock is in use while its claim is still tentative.
+// Invariant: a claim stays until its own run or its time ends, and meanwhile no other run gets a vote for the key.
+// A copy from another seat may be that of a loser, and looks like a live run. So a key can have several claims.
+// Released runs are remembered for a minute, since a late copy would take the key again.
 
 import type { Millis } from '../../../../core/index.ts'
 import type { Budget } from '../../../base/budget.ts'
 import { ExpiringRows } from '../../hand-over/expiring-rows.ts'
-import type { Placed } from '../../hand-over/placement.ts'
 
-/** `asked`: the run still collects votes. `done`: the key stays taken if its holder fails. */
-export type Stage = 'asked' | 'running' | 'done'
+/** `tentative`: the run may still give up. `done`: the key stays taken whatever happens to its holder. */
+export type Stage = 'tentative' | 'running' | 'done'
 
 /** A key that is taken. */
-export interface Claim extends Placed {
+export interface Claim {
   readonly key: string
   /** Identifies the run that took it. Begins with the id of its process. */
   readonly run: string
@@ -24,226 +22,188 @@ export interface Claim extends Placed {
   readonly holder: string
   readonly address: string
   readonly stage: Stage
-  readonly hasQuorum: boolean
-  /** The lease lasts while its holder is silent, also without a quorum. */
-  readonly isFirm?: boolean | undefined
-  /** The key is taken, but the run may still give up before it begins. */
-  readonly isTentative?: boolean | undefined
   /** The job has ended with an error. */
-  readonly hasFailed?: boolean | undefined
-  /** When the run began, by the clock of its holder. It only decides which of two runs aborts. */
-  readonly sinceMs: Millis
+  readonly hasFailed: boolean
   readonly untilMs: Millis
 }
 
-/** `ended`: the runs of the member are over. After `left` and `silent` they may go on. */
-export type HolderFate = 'alive' | 'silent' | 'left' | 'ended'
+interface Kept extends Claim {
+  /** The version of the table at which the claim last changed. */
+  readonly version: number
+  /** The term in which this member last voted for it; empty for a copy. */
+  readonly votedIn: string
+}
 
 export interface ClaimsParts {
   readonly budget?: Budget
-  readonly fateOf: (member: string) => HolderFate
+  /** Whether the process of a run is known to have exited. */
+  readonly hasExited: (holder: string, run: string) => boolean
 }
 
 /** Replaces the address when a run has outlasted `leave()`. News of its holder's name concerns a successor then. */
 export const DEPARTED = 'departed'
-/** The holder in the claim with which a voter refuses a free key, because other calls wait for it. */
-export const NO_HOLDER = ''
-/** The default lease. A vote that is neither confirmed nor withdrawn lasts as long. */
-export const LEASE_MS = 30_000
-/** A run renews its claim after this share of the lease time. */
-export const RENEW_SHARE = 1 / 3
-/** The most keys that a member remembers. */
-export const CLAIMS_MAX = 100_000
-/**
- * Released runs are remembered, since copies of their leases may still be on the way. A copy that comes
- * later only keeps the key taken until that lease ends.
- */
+/** The most keys in a cluster. */
+export const CLAIMS_MAX = 300_000
+/** Only a vote may fail for lack of room, since a lost copy would let another run begin. */
+const ROWS_MAX = 2 * CLAIMS_MAX
+/** A copy that comes later than this only keeps the key taken until its holder has been asked. */
 const RELEASED_MS = 60_000
 const RELEASED_MAX = 10_000
-/** Of more rivals for one key, the longest ones stay. */
-export const RIVALS_MAX = 8
-const RANK: Readonly<Record<Stage, number>> = { asked: 0, running: 1, done: 2 }
 
 export class Claims {
+  /** Grows with each change that a copy must carry. */
+  version = 0
   readonly #parts: ClaimsParts
-  readonly #claims: ExpiringRows<Claim>
-  /** The further claims of a key. The first one may be outdated or about to withdraw. */
-  readonly #rivals: ExpiringRows<{ untilMs: Millis; claims: readonly Claim[] }>
+  readonly #done: ExpiringRows<Kept>
+  readonly #open: ExpiringRows<{ untilMs: Millis; claims: readonly Kept[] }>
   readonly #released = new ExpiringRows(RELEASED_MAX)
-  /** No key is taken after this time. */
-  lastUntilMs: Millis = 0
 
   constructor(parts: ClaimsParts) {
     this.#parts = parts
-    this.#claims = new ExpiringRows(CLAIMS_MAX, parts.budget)
-    this.#rivals = new ExpiringRows(CLAIMS_MAX, parts.budget)
+    this.#done = new ExpiringRows(ROWS_MAX, parts.budget)
+    this.#open = new ExpiringRows(ROWS_MAX, parts.budget)
   }
 
-  keys(now: Millis): readonly string[] {
-    const hidden = this.#rivals.keys(now).filter((key) => !this.#claims.get(key, now))
-    return this.#claims.keys(now).concat(hidden)
-  }
-
-  /** The run that has a key now. */
+  /** The run that has a key now. One that has begun goes before one that may not have. */
   get(key: string, now: Millis): Claim | undefined {
-    const claim = this.#claims.get(key, now)
-    if (claim !== undefined && !this.hasEnded(claim, now)) return claim
-    if (this.#rivals.get(key, now) === undefined) return undefined
-    return this.#store(key, this.all(key, now), now)
+    const done = this.#done.get(key, now)
+    if (done !== undefined) return done
+    const open = this.#openOf(key, now)
+    return open.find(hasBegun) ?? open[0]
   }
 
-  /** The claims of a key that have not ended. */
-  all(key: string, now: Millis): readonly Claim[] {
-    return this.#stored(key, now).filter((claim) => !this.hasEnded(claim, now))
+  /** The claims of all runs that have not ended. */
+  open(now: Millis): readonly Claim[] {
+    return this.#open.keys(now).flatMap((key) => this.#openOf(key, now))
   }
 
-  /** The claims of all keys, also those that have ended with their holder. */
-  filter(matches: (claim: Claim) => boolean, now: Millis): readonly Claim[] {
-    const rivals = this.#rivals.filter(() => true, now).flatMap(({ claims }) => claims)
-    return this.#claims.filter(matches, now).concat(rivals.filter(matches))
+  /** The open claims that this member has only as copies, so that their holders may not know of it. */
+  copies(now: Millis): readonly Claim[] {
+    return (this.open(now) as readonly Kept[]).filter(({ votedIn }) => votedIn === '')
   }
 
-  /** Takes a key that no other run has won. Returns the run that has it now; undefined without room. */
-  acquire(claim: Claim, now: Millis): Claim | undefined {
-    const held = this.get(claim.key, now)
-    // Only a vote may fail for lack of heap: forgetting a run that has won would let another one begin.
-    if (held === undefined && this.#claims.lacksHeap(now)) return undefined
-    const isWon = held !== undefined && held.run !== claim.run && held.stage !== 'asked'
-    return isWon ? held : this.merge(claim, now)
+  /** Up to `count` claims that have changed after a version, and the version up to which they are complete. */
+  changes(since: number, count: number, now: Millis) {
+    const isNew = ({ version }: Kept) => version > since
+    const open = (this.open(now) as readonly Kept[]).filter(isNew)
+    const all = [...this.#done.first(count, isNew, now), ...open]
+    const claims: readonly Kept[] = all
+      .sort((one, other) => one.version - other.version)
+      .slice(0, count)
+    return { claims, version: claims[count - 1]?.version ?? this.version }
   }
 
-  /** The same for a run that has won already. Of two such runs, all members name the same one. */
-  merge(claim: Claim, now: Millis): Claim | undefined {
+  /** Whether a further key would exceed this share of the limit, or the heap. */
+  isFull(now: Millis, share = 1): boolean {
+    const lacksRoom = () => this.#done.size + this.#open.size >= share * CLAIMS_MAX
+    if (lacksRoom() && share === 1) for (const rows of [this.#done, this.#open]) rows.purgeSoon(now)
+    return lacksRoom() || this.#done.lacksHeap(now)
+  }
+
+  /**
+   * The run that keeps this member from confirming a renewal. A copy does not: the holder has won its key, so the other
+   * run has lost. A run with a vote of this term may still win with it.
+   */
+  rivalOf({ key, run }: Claim, term: string, now: Millis): Claim | undefined {
+    return this.#openOf(key, now).find((kept) => kept.run !== run && kept.votedIn === term)
+  }
+
+  /** Keeps a claim, or merges it with that of the same run. Returns false if the run has ended, or there is no room. */
+  keep(claim: Claim, now: Millis, votedIn = ''): boolean {
+    if (claim.stage === 'done') return this.#keepDone(claim, now)
+    const { key, run } = claim
+    if (this.hasEnded(claim, now) || this.#done.get(key, now)?.run === run) return false
+    const open = this.#openOf(key, now)
+    const before = open.find((kept) => kept.run === run)
+    const kept = this.#kept(
+      before ? combine(before, claim) : claim,
+      votedIn || (before?.votedIn ?? ''),
+    )
+    return this.#store(
+      key,
+      before ? open.map((one) => (one === before ? kept : one)) : [...open, kept],
+      now,
+    )
+  }
+
+  #keepDone(claim: Claim, now: Millis): boolean {
+    const { key, run, untilMs } = claim
+    const before = this.#done.get(key, now)
     // A short `ttlMs` may be over on arrival, or before a late copy of the lease comes.
-    if (claim.stage === 'done' && hasBegun(claim) && claim.untilMs < now + RELEASED_MS)
-      this.release(claim.key, claim.run, now)
-    const before = this.all(claim.key, now)
-    const claims = before.some(({ run }) => run === claim.run)
-      ? before.map((kept) => (kept.run === claim.run ? combine(kept, claim) : kept))
-      : [...before, { ...claim }]
-    const open = claims.filter((one) => !this.hasEnded(one, now))
-    // A holder that counts as failed may refute that, and its claim then counts again.
-    return this.#store(claim.key, open.length > 0 ? open : claims, now)
-  }
-
-  /** Whether further keys would leave enough room for the votes of this member. */
-  hasSpareRoom(now: Millis): boolean {
-    return 2 * this.#claims.size < CLAIMS_MAX && !this.#claims.lacksHeap(now)
-  }
-
-  /** Removes the claim of a run, unless that has finished. The run may ask again. */
-  withdraw(key: string, run: string, now: Millis): void {
-    const stays = (claim: Claim) => claim.run !== run || isFinished(claim)
-    const claims = this.#stored(key, now)
-    if (!claims.every(stays)) this.#store(key, claims.filter(stays), now)
+    if (untilMs < now + RELEASED_MS) this.release(key, run, now)
+    else this.#drop(key, run, now)
+    if (before?.run === run) {
+      // The end of a finished key is fixed, and each delay of a copy adds to it. So the earliest is the most exact.
+      Object.assign(before, { untilMs: Math.min(before.untilMs, untilMs) })
+      return true
+    }
+    return (before?.untilMs ?? now) >= untilMs || this.#done.set(key, this.#kept(claim, ''), now)
   }
 
   /** Frees the key of a run that has ended unfinished. */
   release(key: string, run: string, now: Millis): void {
-    this.withdraw(key, run, now)
+    this.#drop(key, run, now)
     this.#released.setEvicting(run, { untilMs: now + RELEASED_MS }, now)
   }
 
   /** Whether this member knows that a run has ended unfinished. */
-  isReleased(run: string, now: Millis): boolean {
-    return this.#released.get(run, now) !== undefined
+  isOver({ address, holder, run }: Claim, now: Millis): boolean {
+    if (this.#released.get(run, now) !== undefined) return true
+    return address !== DEPARTED && this.#parts.hasExited(holder, run)
   }
 
   hasEnded(claim: Claim, now: Millis): boolean {
-    if (claim.untilMs <= now) return true
-    if (isFinished(claim)) return false
-    return this.isReleased(claim.run, now) || this.hasEndedWithHolder(claim)
+    return claim.untilMs <= now || this.isOver(claim, now)
   }
 
-  hasEndedWithHolder(claim: Claim): boolean {
-    if (claim.stage === 'done' || isQuorumLease(claim) || claim.address === DEPARTED) return false
-    const fate = this.#parts.fateOf(claim.holder)
-    if (claim.stage === 'asked') return fate !== 'alive'
-    return fate === 'ended' || (fate === 'silent' && !claim.isFirm)
+  #openOf(key: string, now: Millis): readonly Kept[] {
+    return this.#open.get(key, now)?.claims.filter((claim) => !this.hasEnded(claim, now)) ?? NONE
   }
 
-  #stored(key: string, now: Millis): readonly Claim[] {
-    const first = this.#claims.get(key, now)
-    const rivals = this.#rivals.get(key, now)?.claims ?? []
-    return first === undefined ? rivals : [first, ...rivals]
+  #drop(key: string, run: string, now: Millis): void {
+    const claims = this.#open.get(key, now)?.claims
+    if (claims?.some((claim) => claim.run === run))
+      this.#store(
+        key,
+        claims.filter((claim) => claim.run !== run),
+        now,
+      )
   }
 
-  /** Replaces the claims of a key. Returns the first; undefined without one, or without room. */
-  #store(key: string, claims: readonly Claim[], now: Millis): Claim | undefined {
-    let [first] = claims
-    for (const claim of claims) if (first && goesBefore(claim, first)) first = claim
-    if (first === undefined) this.#claims.delete(key)
-    else if (!this.#claims.set(key, first, now)) return undefined
-    const rivals = claims
-      .filter((claim) => claim !== first && claim.stage !== 'asked')
-      .sort((one, other) => other.untilMs - one.untilMs)
-      .slice(0, RIVALS_MAX)
-    const untilMs = rivals[0]?.untilMs
-    if (untilMs === undefined) this.#rivals.delete(key)
-    else this.#rivals.set(key, { claims: rivals, untilMs }, now)
-    this.lastUntilMs = Math.max(this.lastUntilMs, first?.untilMs ?? 0, untilMs ?? 0)
-    return first
+  #store(key: string, claims: readonly Kept[], now: Millis): boolean {
+    if (claims.length === 0) this.#open.delete(key)
+    else return this.#open.set(key, { claims, untilMs: Math.max(...claims.map(endOf)) }, now)
+    return true
+  }
+
+  #kept({ key, run, holder, address, stage, hasFailed, untilMs }: Claim, votedIn: string): Kept {
+    return {
+      key,
+      run,
+      holder,
+      address,
+      stage,
+      hasFailed,
+      untilMs,
+      version: ++this.version,
+      votedIn,
+    }
   }
 }
 
-export function hasBegun({ stage, isTentative }: Claim): boolean {
-  return stage !== 'asked' && !isTentative
-}
+const NONE: readonly never[] = []
+const endOf = ({ untilMs }: Claim) => untilMs
 
-export function isFinished(claim: Claim | undefined): boolean {
-  return claim?.stage === 'done' && hasBegun(claim)
-}
+export const hasBegun = ({ stage }: Claim): boolean => stage !== 'tentative'
 
-/**
- * Whether a run is over because another process has the name of its holder, at this address. The same address
- * proves that the holder has ended. Another one shows only that it was silent.
- */
-export function endsWithSuccessor(claim: Claim, address: string): boolean {
-  if (claim.stage !== 'running') return claim.stage === 'asked'
-  if (claim.address === DEPARTED) return false
-  return claim.address === address || !(claim.hasQuorum || claim.isFirm)
-}
+export const isFinished = (claim: Claim | undefined): boolean => claim?.stage === 'done'
 
-/** Such a lease lasts although its holder counts as failed, since the holder may only be slow. */
-function isQuorumLease({ hasQuorum, stage }: Claim): boolean {
-  return hasQuorum && stage === 'running'
-}
-
-/** Merges two claims of one run. Returns `kept` itself if the other adds nothing. */
+/** Merges two open claims of one run. */
 function combine(kept: Claim, claim: Claim): Claim {
-  if (claim.stage !== kept.stage) return RANK[claim.stage] > RANK[kept.stage] ? { ...claim } : kept
-  // The end of a finished key is fixed, and each delay of a copy adds to it. So the earliest is the most exact.
-  if (isFinished(kept))
-    return isFinished(claim) && claim.untilMs < kept.untilMs
-      ? { ...kept, untilMs: claim.untilMs }
-      : kept
-  if (isFinished(claim)) return { ...claim }
-  const untilMs = Math.max(kept.untilMs, claim.untilMs)
-  const isTentative = kept.isTentative && claim.isTentative
-  const address = kept.address === DEPARTED ? DEPARTED : claim.address || kept.address
-  if (untilMs === kept.untilMs && isTentative === kept.isTentative && address === kept.address)
-    return kept
-  return { ...claim, untilMs, isTentative, address, isFirm: kept.isFirm || claim.isFirm }
-}
-
-/** Whether a voter names this claim instead of that of another run. */
-function goesBefore(claim: Claim, held: Claim): boolean {
-  if (claim.isTentative && held.stage !== 'asked') return false
-  if (claim.stage !== held.stage) return RANK[claim.stage] > RANK[held.stage]
-  // A run that has begun goes before one that may not have.
-  if (held.isTentative && !isQuorumLease(held)) return true
-  // The first vote stays. Of two runs that have begun, all voters must name the same one.
-  if (claim.stage !== 'running' || held.hasQuorum) return false
-  return claim.hasQuorum || isLater(claim, held)
-}
-
-/** Whether a running job must abort because a voter has another run. Voters keep each of two leases with a quorum. */
-export function mustYield(own: Claim, rival: Claim): boolean {
-  if (!hasBegun(rival)) return false
-  return own.hasQuorum ? isQuorumLease(rival) && isLater(rival, own) : goesBefore(rival, own)
-}
-
-/** The later of two runs wins, since the earlier one may be left over from a process that has ended. */
-export function isLater(claim: Claim, held: Claim): boolean {
-  return claim.sinceMs === held.sinceMs ? claim.run > held.run : claim.sinceMs > held.sinceMs
+  return {
+    ...claim,
+    stage: hasBegun(kept) ? kept.stage : claim.stage,
+    address: kept.address === DEPARTED ? DEPARTED : claim.address,
+    untilMs: Math.max(kept.untilMs, claim.untilMs),
+  }
 }

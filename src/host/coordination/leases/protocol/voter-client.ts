@@ -1,94 +1,98 @@
-// Sends requests about a key to one of its voters (voter/voter.ts), which may be this node. Callers use it for their
-// own runs, and trustees for those of departed processes. It keeps no state, and counts no votes.
+// Carries requests about keys to seats, in order, and passes the terms and tokens of their replies to the council.
+// Requests of one moment share a message, and those to this node need none. A message that takes no key gets no reply.
+//
+// A batch leaves in a microtask, so that a release is written before its caller can block the process. Rate
+// limits (adapters/limits/batches.ts) wait for the end of the event loop iteration, and need no order.
 
-import { backOffMs } from '../../../../core/base/back-off.ts'
+import { answerWaitMs } from '../../../../core/base/waits.ts'
 import type { Millis } from '../../../../core/index.ts'
+import type { Council } from '../../council/council.ts'
 import type { TableHost } from '../../hand-over/table.ts'
-import type { ClaimBatches } from './claim-batches.ts'
 import {
   type ClaimRequest,
-  hashOfPanel,
-  type KeyOfRun,
-  NO_PANEL,
-  type QueueState,
+  REQUESTS_MAX,
+  type Reply,
+  type Result,
+  readReply,
+  VOTE_REQUEST,
+  writeRequests,
 } from './claim-messages.ts'
-import { type Claim, LEASE_MS } from './claims.ts'
-import { NEAREST, type Panel, type View } from './rule.ts'
 
-export interface AskOptions extends Pick<ClaimRequest, 'hasWon' | 'yields'> {
-  readonly timeoutMs?: Millis | undefined
-  /** The caller's panel, which the voter compares with its own. */
-  readonly panel?: Panel | undefined
+export interface Counter {
+  /** The usual time for its answers. */
+  readonly askMs: Millis
+  /** Receives the answer of a member in a later microtask; undefined if it gives none. */
+  count(member: string, reply: Reply | undefined, result: Result | undefined): void
 }
 
-/** The answer of one member. */
-export interface Vote extends View {
-  /** The run that has the key there; null if the member has no room. */
-  readonly claim: Claim | null
-  /** The number of members in the cluster, as it counts. */
-  readonly size: number
+interface Batch {
+  readonly requests: ClaimRequest[]
+  readonly counters: (Counter | undefined)[]
 }
 
-interface Waiter extends QueueState {
-  readonly lostTurns: number
-  /** The time that this node needs to use a turn. */
-  readonly ownTurnMs: Millis
-}
+export type AnswerOwn = (requests: readonly ClaimRequest[]) => Reply
 
 export class VoterClient {
   readonly #host: TableHost
-  readonly #batches: ClaimBatches
+  readonly #council: Council
+  readonly #answerOwn: AnswerOwn
+  #batchByMember = new Map<string, Batch>()
 
-  constructor(host: TableHost, batches: ClaimBatches) {
+  constructor(host: TableHost, council: Council, answerOwn: AnswerOwn) {
     this.#host = host
-    this.#batches = batches
+    this.#council = council
+    this.#answerOwn = answerOwn
   }
 
-  /** Asks a member, or this node itself, to note that a key is taken. */
-  async ask(member: string, claim: Claim, asking: AskOptions): Promise<Vote> {
-    const { hasWon, yields, timeoutMs, panel } = asking
-    const request = { put: [claim], hasWon, yields, view: panel && hashOfPanel(panel) }
-    const {
-      size,
-      isNew = false,
-      claims,
-      panels,
-      processes,
-    } = await this.#batches.send(member, request, timeoutMs)
-    const [held] = claims
-    if (held === undefined) throw new Error(`${member} did not answer for the key`)
-    return {
-      size,
-      isNew,
-      claim: held,
-      panels: panel && panels?.length === 0 ? [panel] : panels,
-      processes,
+  send(member: string, request: ClaimRequest, counter?: Counter): void {
+    if (this.#batchByMember.size === 0) void Promise.resolve().then(this.#flush)
+    const batch = this.#batchByMember.get(member) ?? { requests: [], counters: [] }
+    this.#batchByMember.set(member, batch)
+    batch.requests.push(request)
+    batch.counters.push(counter)
+  }
+
+  readonly #flush = (): void => {
+    const { selfName } = this.#host
+    const batches = this.#batchByMember
+    this.#batchByMember = new Map()
+    for (const [member, { requests, counters }] of batches) {
+      if (member === selfName) continue
+      for (let at = 0; at < requests.length; at += REQUESTS_MAX)
+        this.#ask(member, {
+          requests: requests.slice(at, at + REQUESTS_MAX),
+          counters: counters.slice(at, at + REQUESTS_MAX),
+        })
     }
+    const own = batches.get(selfName)
+    if (own !== undefined) count(selfName, own, this.#answerOwn(own.requests))
   }
 
-  /** Frees a key at a member, for a run that has not won. It waits there as the run's votes do, and so keeps their order. */
-  withdraw(member: string, { key, run }: KeyOfRun, hasQuorum: boolean): void {
-    const view = hasQuorum ? undefined : NO_PANEL
-    this.#batches.send(member, { free: { key, run }, put: [], hasWon: false, view }).catch(() => {})
+  #ask(member: string, batch: Batch): void {
+    const { clock, paths, request, tell } = this.#host
+    const payload = writeRequests(this.#council.term?.id ?? '', batch.requests, clock.now())
+    const askMs = Math.max(...batch.counters.map((counter) => counter?.askMs ?? 0))
+    if (askMs === 0) return tell(member, VOTE_REQUEST, payload)
+    const asking = request(member, VOTE_REQUEST, payload, { timeoutMs: answerWaitMs(paths, askMs) })
+    paths.unlessDoubted(member, asking).then(
+      ({ text }) => count(member, batch, this.#read(member, text)),
+      () => count(member, batch, undefined),
+    )
   }
 
-  /** Frees a key at a member, for a run that has won. If this is lost, the member asks about the run later (blocking-runs.ts). */
-  release(member: string, { key, run }: KeyOfRun): void {
-    this.#batches.send(member, { free: { key, run }, put: [], hasWon: true }).catch(() => {})
-  }
-
-  /** Names this node to the deputy of a key. Each turn that won nothing doubles its idle limit. */
-  awaitKey(key: string, { lostTurns, ownTurnMs, hasBacklog, isFailing }: Waiter): void {
-    const { paths, roster } = this.#host
-    const [root, deputy, third] = roster.nearest(key, NEAREST)
-    if (!root || !deputy || !third || paths.isDoubted(deputy)) return
-    const firstMs = Math.max(2 * paths.lateAfterMs(root), ownTurnMs)
-    const awaits = {
-      key,
-      patienceMs: backOffMs(lostTurns, firstMs, LEASE_MS),
-      hasBacklog: hasBacklog || undefined,
-      isFailing: isFailing || undefined,
+  #read(member: string, text: string): Reply | undefined {
+    let reply: Reply
+    try {
+      reply = readReply(text, this.#host.clock.now())
+    } catch {
+      return undefined
     }
-    this.#batches.send(deputy, { awaits, put: [], hasWon: true }).catch(() => {})
+    this.#council.hear(reply.term, reply.token)
+    if (reply.termId < (this.#council.term?.id ?? '')) this.#council.inform(member)
+    return reply
   }
+}
+
+function count(member: string, { counters }: Batch, reply: Reply | undefined): void {
+  for (const [at, counter] of counters.entries()) counter?.count(member, reply, reply?.results[at])
 }

@@ -16,7 +16,8 @@ import type { WireSettings } from '../../../../core/wire/index.ts'
 import type { Alarm, Clock } from '../../../base/clock.ts'
 import type { Dialler } from '../../../base/transport.ts'
 import { DepartedLink } from '../../../network/links/departed-link.ts'
-import { type Claim, DEPARTED, RENEW_SHARE } from '../protocol/claims.ts'
+import { LEASE_MS, RENEW_SHARE } from '../../hand-over/times.ts'
+import { type Claim, DEPARTED } from '../protocol/claims.ts'
 import { CANDIDATES_MAX, readAnswer, writeReport } from './trustee-messages.ts'
 
 /** One trustee may end together with this process. */
@@ -90,7 +91,7 @@ export class Lifeline {
 
   add(claim: Claim, leaseMs: Millis): void {
     this.#runningByRun.set(claim.run, { claim: { ...claim, address: DEPARTED }, leaseMs })
-    this.#renewEveryMs = Math.min(this.#renewEveryMs, leaseMs * RENEW_SHARE)
+    this.#renewEveryMs = Math.min(this.#renewEveryMs, Math.min(leaseMs, LEASE_MS) * RENEW_SHARE)
   }
 
   /** Sends the added runs to the trustees. From here on, the lifeline ends with its last run. */
@@ -114,9 +115,9 @@ export class Lifeline {
     for (const contact of this.#contactByName.values()) this.#report(contact, [claim])
   }
 
-  /** Spares the trustees their wait for a new connection. A key with a quorum waits for its lease, as after a crash. */
+  /** Spares the trustees their wait for a new connection.  */
   #reportExit(): void {
-    for (const { claim } of this.#runningByRun.values()) if (!claim.hasQuorum) this.end(claim)
+    for (const { claim } of this.#runningByRun.values()) this.end(claim)
   }
 
   #update(): void {

@@ -3,30 +3,26 @@
 //
 // Invariant: an exit frees the same keys as a crash does, and no others. The evidence is a connection that
 // the other side has closed, and has not opened again to any member. A reset alone proves nothing: the process
-// may be blocked, or reach only its other trustee. A firewall can cause all of that, so a key with a quorum
-// still waits for its lease.
+// may be blocked, or reach only its other trustee.
 
 import { isDepartedName } from '../../../../core/base/departed-name.ts'
-import type { Address, Config, Millis } from '../../../../core/index.ts'
+import type { Address, Config } from '../../../../core/index.ts'
 import type { Alarm } from '../../../base/clock.ts'
 import { ExpiringRows } from '../../hand-over/expiring-rows.ts'
 import type { TableHost } from '../../hand-over/table.ts'
+import { ASK_MS } from '../../hand-over/times.ts'
+import { holdRound } from '../caller/ballot.ts'
+import type { Leases } from '../caller/leases.ts'
 import { CLAIMS_MAX, type Claim } from '../protocol/claims.ts'
-import { AROUND } from '../protocol/run-news.ts'
-import type { VoterClient } from '../protocol/voter-client.ts'
-import type { Voter } from '../voter/voter.ts'
 import { CANDIDATES_MAX, readReport, TRUSTEE_REQUEST, writeAnswer } from './trustee-messages.ts'
 
 const CONNECTED_REQUEST = 'hearsay:once-connected'
 /** The time to connect again. It covers a short block and a lost SYN. */
 const RECONNECT_MS = 1900
-/** The same in probe timeouts, where a closed connection counts only as silence. */
-const SILENCE_TIMEOUTS = 8
 
 export interface TrusteeParts {
   readonly host: TableHost
-  readonly voter: Voter
-  readonly client: VoterClient
+  readonly leases: Pick<Leases, 'client' | 'council' | 'host' | 'reports'>
   readonly config: Config
   readonly isConnected: (name: string) => boolean
   readonly isLeaving: () => boolean
@@ -46,7 +42,7 @@ export class Trustee {
 
   /** Whether no exit waits for its verdict. */
   get isIdle(): boolean {
-    return this.#alarmByProcess.size === 0 || !meansExit(this.#parts.config)
+    return this.#alarmByProcess.size === 0
   }
 
   connectionLost(process: string): void {
@@ -55,7 +51,7 @@ export class Trustee {
     const alarm: Alarm = clock.alarm(() => void this.#judge(process, alarm))
     this.#alarmByProcess.get(process)?.clear()
     this.#alarmByProcess.set(process, alarm)
-    alarm.set(clock.now() + reconnectMs(this.#parts.config))
+    alarm.set(clock.now() + RECONNECT_MS)
   }
 
   close(): void {
@@ -73,19 +69,36 @@ export class Trustee {
   }
 
   #put(claim: Claim, process: string): void {
-    const { client, host, voter } = this.#parts
-    for (const member of this.#votersOf(claim))
-      client.ask(member, claim, { hasWon: true }).catch(() => {})
-    if (claim.stage !== 'done') this.#runs.set(claim.run, { process, ...claim }, host.clock.now())
-    else {
+    const { host, leases } = this.#parts
+    if (claim.stage === 'done') {
       this.#runs.delete(claim.run)
-      voter.spread(claim)
+      void leases.reports.send(claim)
+    } else {
+      this.#runs.set(claim.run, { process, ...claim }, host.clock.now())
+      // A roll call collects this copy if all seats have ended.
+      leases.client.send(host.selfName, { put: claim })
+      void this.#renew(claim)
     }
   }
 
-  #free(claim: Claim): void {
-    this.#runs.delete(claim.run)
-    for (const member of this.#votersOf(claim)) this.#parts.client.release(member, claim)
+  async #renew(claim: Claim): Promise<void> {
+    const round = {
+      request: { put: claim },
+      askMs: ASK_MS,
+      minimum: 0,
+      isOrdered: false,
+      recipients: new Set<string>(),
+    }
+    const { host, leases } = this.#parts
+    const isOpen = () => this.#runs.get(claim.run, host.clock.now())?.untilMs === claim.untilMs
+    while ((await holdRound(leases, round)).kind === 'again' && isOpen());
+  }
+
+  #free({ key, run }: Claim): void {
+    const { client, council, host } = this.#parts.leases
+    this.#runs.delete(run)
+    for (const member of new Set([...council.seatsFor(key), host.selfName]))
+      client.send(member, { free: { key, run }, hasWon: true })
   }
 
   async #judge(process: string, alarm: Alarm): Promise<void> {
@@ -111,17 +124,9 @@ export class Trustee {
 
   #freedByExit(process: string): readonly Claim[] {
     const { config, host } = this.#parts
-    const nowMs = host.clock.now()
-    return this.#runs.keys(nowMs).flatMap((run) => {
-      const claim = this.#runs.get(run, nowMs)
-      if (claim?.process !== process || claim.hasQuorum) return []
-      return meansExit(config) || !claim.isFirm ? claim : []
-    })
-  }
-
-  #votersOf({ hasQuorum, key }: Claim): Iterable<string> {
-    const { roster } = this.#parts.host
-    return hasQuorum ? roster.names : roster.nearest(key, AROUND)
+    return meansExit(config)
+      ? this.#runs.filter((claim) => claim.process === process, host.clock.now())
+      : []
   }
 }
 
@@ -134,8 +139,4 @@ export function candidatesOf({ roster }: TableHost, process: string): Map<string
 /** Without crash detection, or behind the proxies of `tcpOnly`, a closed connection counts only as silence. */
 function meansExit({ fastCrashDetection, tcpOnly }: Config): boolean {
   return fastCrashDetection && !tcpOnly
-}
-
-function reconnectMs(config: Config): Millis {
-  return Math.max(RECONNECT_MS, meansExit(config) ? 0 : config.probeTimeoutMs * SILENCE_TIMEOUTS)
 }

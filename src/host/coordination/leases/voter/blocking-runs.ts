@@ -1,12 +1,13 @@
 // Asks about runs that keep other calls from a key. A voter misses the end of a run if it was paused or cut
 // off at that moment. The key would then stay taken there, and so for all, until the lease ends.
 //
-// Invariant: only news from the holder frees a key. A run is checked when news of it is overdue, so a run
+// Invariant: only news of the holder's end frees a key. A run is checked when news of it is overdue, so a run
 // that renews a lease of up to 30 s costs no message.
 
 import type { Millis } from '../../../../core/index.ts'
 import type { Alarm, Clock } from '../../../base/clock.ts'
-import { type Claim, DEPARTED, hasBegun, isFinished, LEASE_MS } from '../protocol/claims.ts'
+import { LEASE_MS } from '../../hand-over/times.ts'
+import { type Claim, DEPARTED, hasBegun, isFinished } from '../protocol/claims.ts'
 
 /** A run that has not reported its begin is checked after this time. Locks report only with their first renewal. */
 const CHECK_MS = 500
@@ -15,6 +16,8 @@ export interface BlockingRunsParts {
   readonly clock: Clock
   /** Returns the same object until this voter has news of the key. */
   readonly claimOf: (key: string) => Claim | undefined
+  /** Whether a member has left, or has never been in the table of this node. Its end would go unnoticed. */
+  readonly isUnknown: (name: string) => boolean
   /** Resolves with whether the holder has answered. It then reports the end of the run to this voter. */
   readonly verify: (claim: Claim) => Promise<boolean>
 }
@@ -35,7 +38,8 @@ export class BlockingRuns {
     if (this.#isClosed || before?.claim === claim || isFinished(claim)) return
     const alarm = before?.alarm ?? clock.alarm(() => void this.#check(claim.key))
     this.#checkByKey.set(claim.key, { claim, alarm })
-    alarm.set(clock.now() + overdueMs(claim, clock.now()))
+    const isUnknown = this.#parts.isUnknown(claim.holder)
+    alarm.set(clock.now() + (isUnknown ? CHECK_MS : overdueMs(claim, clock.now())))
   }
 
   close(): void {

@@ -1,0 +1,70 @@
+// One member's part in a change of the term, and the rule by which a proposer counts such parts. It has no clock
+// and no I/O, and `npm run verify votes` enumerates it. The protocol is dynamic voting:
+//
+//   promise   the member stops voting in earlier terms, and reports its term and its attempts
+//   accept    it records the proposed term as an attempt: a term that may have been chosen
+//   adopt     it learns that a term has been chosen, and drops the earlier attempts
+//
+// Invariant: a term is chosen only with the consent of the latest term that any promise reports, and of each later
+// attempt. An earlier proposer may have been cut off just after it had won, so its attempt counts as a term.
+
+import { isQuorum, isSameSeating, type Seat, type Term } from './term.ts'
+
+export const ATTEMPTS_MAX = 64
+
+export interface Standing {
+  readonly term: Term | undefined
+  readonly attempts: readonly Term[]
+}
+
+export class Acceptor implements Standing {
+  term: Term | undefined
+  attempts: readonly Term[] = []
+  /** The greatest id that this member has promised. */
+  promised = ''
+
+  /** Whether a change has begun that this member has not seen end. Its votes do not count meanwhile. */
+  get isChanging(): boolean {
+    return this.promised > (this.term?.id ?? '')
+  }
+
+  promise(id: string): boolean {
+    if (id <= this.promised || id <= (this.term?.id ?? '')) return false
+    this.promised = id
+    return true
+  }
+
+  accept(next: Term): boolean {
+    const others = this.attempts.filter(({ seats }) => !isSameSeating(seats, next.seats))
+    if (next.id !== this.promised || others.length >= ATTEMPTS_MAX) return false
+    if (this.isChanging) this.attempts = [...others, next]
+    return true
+  }
+
+  /** Returns whether the term is new to this member. */
+  adopt(term: Term): boolean {
+    if (term.id <= (this.term?.id ?? '')) return false
+    this.term = term
+    this.attempts = this.attempts.filter(({ id }) => id > term.id)
+    return true
+  }
+}
+
+/** The terms that may be in force: the latest that was reported, and all later attempts. */
+export function openTerms(standings: Iterable<Standing>): readonly Term[] {
+  let latest: Term | undefined
+  const attemptById = new Map<string, Term>()
+  for (const { term, attempts } of standings) {
+    if (term !== undefined && term.id > (latest?.id ?? '')) latest = term
+    for (const attempt of attempts) attemptById.set(attempt.id, attempt)
+  }
+  const later = [...attemptById.values()].filter(({ id }) => id > (latest?.id ?? ''))
+  return latest === undefined ? later : [latest, ...later]
+}
+
+/** The usual consent to a change: a quorum of each open term. Without a term, only a roll call consents. */
+export function hasConsent(standings: Iterable<Standing>, has: (seat: Seat) => boolean): boolean {
+  const all = [...standings]
+  if (all.every(({ term }) => term === undefined)) return false
+  return openTerms(all).every((term) => isQuorum(term, has))
+}

@@ -1,0 +1,193 @@
+// What the member table has shown about other processes: which live, which have ended, and which have fallen silent.
+// It sends nothing.
+//
+// Invariant: silence is never an end. A process has ended if it has left, if its port has refused a connection, or
+// if another process has taken its address. The table forgets that when a successor takes the name, so it is kept here.
+
+import type { Change, MemberView, Millis } from '../../../core/index.ts'
+import type { Clock } from '../../base/clock.ts'
+import type { Roster } from '../hand-over/roster.ts'
+import type { Absentee } from './messages.ts'
+import { isQuorum, type Seat, type Term } from './term.ts'
+
+const REMEMBERED_MAX = 4096
+/** Release 0.10.0 announces the first version, and has no council. Any release announces the second if its tags are full. */
+const [OUTDATED_VERSION, SHORT_VERSION] = [14, 9]
+
+/** After `left` and `removed`, the runs of the process may go on. */
+type End = 'exited' | 'left' | 'removed'
+
+export interface Silent extends Absentee {
+  readonly sinceMs: Millis
+}
+
+interface Presence {
+  readonly runId: number | undefined
+  readonly address: string
+  bornMs: Millis
+  /** Undefined while its meta is too full to show its release, and it has not been asked. */
+  hasCouncil: boolean | undefined
+}
+
+/** Begins with the run id that the process announces, so the member table shows which process has ended. */
+export function processIdOf(runId: number | undefined, random: number): string {
+  return `${runOf(runId)}.${random.toString(36)}`
+}
+
+const runOf = (runId: number | undefined) =>
+  runId === undefined ? '' : (runId & 0xffff).toString(36)
+
+export class Attendance {
+  /** The living members of a release without the council. */
+  readonly outdated = new Set<string>()
+  readonly #clock: Clock
+  readonly #roster: Roster
+  readonly #presenceByName = new Map<string, Presence>()
+  readonly #endByRun = new Map<string, End>()
+  readonly #endedMsByAddress = new Map<string, Millis>()
+  readonly #silentByAddress = new Map<string, Silent>()
+  /** Since when the seats of the term have had no quorum in the table. Without a term, they never had one. */
+  #quorumLostMs = Number.NEGATIVE_INFINITY
+
+  constructor(clock: Clock, roster: Roster) {
+    this.#clock = clock
+    this.#roster = roster
+  }
+
+  /** Returns whether another process has taken the name. */
+  memberChanged(member: MemberView, change: Change): boolean {
+    const { name, runId, status } = member
+    if (!member.hearsay) return false
+    const [before, address] = [this.#presenceByName.get(name), String(member.address)]
+    if (status === 'dead' || status === 'left') {
+      if (change !== 'forget') this.#noteAbsence(member, address)
+      return false
+    }
+    const isOther = before?.runId !== undefined && runId !== undefined && before.runId !== runId
+    if (isOther && before.address === address) this.#noteEnd(name, before.runId, 'exited')
+    if (before === undefined || isOther || before.address !== address) this.#notePresence(member)
+    return isOther
+  }
+
+  #notePresence({ name, runId, address, version }: MemberView): void {
+    const hasCouncil = version === SHORT_VERSION ? undefined : version > OUTDATED_VERSION
+    const presence = { runId, address: String(address), bornMs: this.#clock.now(), hasCouncil }
+    this.#presenceByName.set(name, presence)
+    this.#silentByAddress.delete(presence.address)
+    this.#endedMsByAddress.delete(presence.address)
+    // The member may have refuted a verdict.
+    this.#endByRun.delete(`${runOf(runId)} ${name}`)
+    this.#endByRun.delete(` ${name}`)
+    if (hasCouncil === false) this.outdated.add(name)
+    else this.outdated.delete(name)
+  }
+
+  #noteAbsence({ name, runId, status, hasCrashed, isLeaf }: MemberView, address: string): void {
+    const nowMs = this.#clock.now()
+    this.#presenceByName.delete(name)
+    this.outdated.delete(name)
+    if (status === 'left' || hasCrashed) {
+      this.#noteEnd(name, runId, status === 'left' ? 'left' : 'exited')
+      this.#silentByAddress.delete(address)
+      remember(this.#endedMsByAddress, address, nowMs)
+    } else if (!isLeaf && !this.#silentByAddress.has(address))
+      remember(this.#silentByAddress, address, { name, address, sinceMs: nowMs })
+  }
+
+  #noteEnd(name: string, runId: number | undefined, end: End): void {
+    remember(this.#endByRun, `${runOf(runId)} ${name}`, end)
+  }
+
+  /** Takes the word of an operator that a member has stopped for good. Returns whether it was missed. */
+  remove(name: string, seats: readonly Seat[]): boolean {
+    const missing = seats.filter((seat) => seat.name === name && !this.hasEnded(seat))
+    const silent = this.silent.filter((one) => one.name === name)
+    for (const { process } of missing) remember(this.#endByRun, keyOf(name, process), 'removed')
+    for (const { address } of [...missing, ...silent]) {
+      this.#silentByAddress.delete(address)
+      remember(this.#endedMsByAddress, address, Number.POSITIVE_INFINITY)
+    }
+    return missing.length + silent.length > 0
+  }
+
+  /** Notes the answer of a member; `ageMs` is undefined if it has no council. */
+  noteAnswer(name: string, ageMs: Millis | undefined): void {
+    const presence = this.#presenceByName.get(name)
+    if (presence === undefined) return
+    presence.hasCouncil = ageMs !== undefined
+    if (ageMs === undefined) this.outdated.add(name)
+    else presence.bornMs = Math.min(presence.bornMs, this.#clock.now() - ageMs)
+  }
+
+  /** Whether only a question shows the release of this member. */
+  isUnchecked(name: string): boolean {
+    const presence = this.#presenceByName.get(name)
+    return presence !== undefined && presence.hasCouncil === undefined
+  }
+
+  /** Whether a living member could take a seat. */
+  mayApply(name: string): boolean {
+    return !this.outdated.has(name)
+  }
+
+  /** When the process began, at the latest. */
+  bornMs(name: string): Millis {
+    return this.#presenceByName.get(name)?.bornMs ?? this.#clock.now()
+  }
+
+  /** Whether the table shows this process as a member.  */
+  readonly mayLive = ({ name, process }: Seat): boolean => {
+    const view = this.#roster.view(name)
+    if (view === undefined || view.status === 'dead' || view.status === 'left') return false
+    return view.runId === undefined || this.#endOf(name, process) === undefined
+  }
+
+  hasEnded({ name, process }: Seat): boolean {
+    return this.#endOf(name, process) !== undefined
+  }
+
+  /** Whether the runs of a process are over. `process` may also be the id of one of them. */
+  hasExited(name: string, process: string): boolean {
+    return this.#endOf(name, process) === 'exited'
+  }
+
+  #endOf(name: string, process: string): End | undefined {
+    if (this.#endByRun.size === 0) return undefined
+    return this.#endByRun.get(keyOf(name, process)) ?? this.#endByRun.get(` ${name}`)
+  }
+
+  /** Whether the process at this address has ended after this time. */
+  hasEndedAt(address: string, sinceMs: Millis): boolean {
+    return (this.#endedMsByAddress.get(address) ?? Number.NEGATIVE_INFINITY) > sinceMs
+  }
+
+  // ---- silence ----------------------------------------------------------------------------
+
+  /** The members that have failed in silence, and have not returned. */
+  get silent(): readonly Silent[] {
+    return [...this.#silentByAddress.values()]
+  }
+
+  forget(address: string): void {
+    this.#silentByAddress.delete(address)
+  }
+
+  /** Call it after each change of a seat, and with `isNew` for each new term. */
+  checkQuorum(term: Term, isNew: boolean): void {
+    if (isQuorum(term, this.mayLive)) this.#quorumLostMs = Number.POSITIVE_INFINITY
+    else if (isNew || this.#quorumLostMs > this.#clock.now()) this.#quorumLostMs = this.#clock.now()
+  }
+
+  /** The council has gone on without this member, and so has not passed its seats to it. */
+  isExcused({ sinceMs }: Silent): boolean {
+    return sinceMs < this.#quorumLostMs
+  }
+}
+
+const keyOf = (name: string, process: string) => `${process.slice(0, process.indexOf('.'))} ${name}`
+
+function remember<T>(map: Map<string, T>, key: string, value: T): void {
+  map.delete(key)
+  map.set(key, value)
+  if (map.size > REMEMBERED_MAX) map.delete(map.keys().next().value as string)
+}

@@ -1,0 +1,127 @@
+// Asks members, or this node itself, the questions of messages.ts, and copies claims between their tables.
+// It remembers how far it has copied from and to each process, so a further change of the term moves only the rest.
+
+import { answerWaitMs } from '../../../core/base/waits.ts'
+import { isUnsupported } from '../../network/links/errors.ts'
+import type { TableHost } from '../hand-over/table.ts'
+import type { Acceptor } from './acceptor.ts'
+import type { Attendance } from './attendance.ts'
+import { type Answer, COUNCIL_REQUEST, type Page, type Question, readAnswer } from './messages.ts'
+
+/** The time for an answer. It doubles after failed steps, since members may only be busy or far away. */
+export const ANSWER_MS = 1000
+const DOUBLINGS_MAX = 3
+const CURSORS_MAX = 64
+
+/** The claims of this node, as the council moves them. */
+export interface Records {
+  /** Grows with each change. */
+  readonly version: number
+  page(since: number): Page
+  /** Throws if a row is wrong. */
+  merge(rows: readonly unknown[]): void
+}
+
+export type Answers = ReadonlyMap<string, Answer>
+
+export interface EnvoyParts {
+  readonly host: TableHost
+  readonly acceptor: Acceptor
+  readonly attendance: Attendance
+  readonly records: Records
+  readonly answer: (question: Question) => Answer
+  readonly onAnswer: (answer: Answer) => void
+}
+
+export class Envoy {
+  /** The steps that have failed in a row. */
+  failures = 0
+  readonly #parts: EnvoyParts
+  readonly #cursorsByProcess = new Map<string, { pulled: number; pushed: number }>()
+
+  constructor(parts: EnvoyParts) {
+    this.#parts = parts
+  }
+
+  get answerMs(): number {
+    const doublings = Math.min(this.failures, DOUBLINGS_MAX)
+    return answerWaitMs(this.#parts.host.paths, ANSWER_MS * 2 ** doublings)
+  }
+
+  /** Undefined without an answer. */
+  async ask(name: string, question: Question): Promise<Answer | undefined> {
+    const { acceptor, attendance, host, onAnswer } = this.#parts
+    if (name === host.selfName) return this.#parts.answer(question)
+    try {
+      const payload = JSON.stringify({ term: acceptor.term, ...question })
+      const asking = host.request(name, COUNCIL_REQUEST, payload, { timeoutMs: this.answerMs })
+      const answer = readAnswer((await host.paths.unlessDoubted(name, asking)).text)
+      attendance.noteAnswer(name, answer.ageMs)
+      onAnswer(answer)
+      return answer
+    } catch (error) {
+      if (isUnsupported(error)) attendance.noteAnswer(name, undefined)
+      return undefined
+    }
+  }
+
+  poll(names: Iterable<string>, doubts = false): Promise<Answers> {
+    return gather(names, (name) => this.ask(name, { op: 'poll', doubts }))
+  }
+
+  /** Merges the claims that the member had when it gave this answer. Returns whether all have arrived. */
+  async pull(name: string, { process, version }: Answer): Promise<boolean> {
+    const cursors = this.#cursorsOf(process)
+    while (name !== this.#parts.host.selfName && cursors.pulled < version) {
+      const answer = await this.ask(name, { op: 'pull', since: cursors.pulled })
+      if (answer?.process !== process || answer.page === undefined) return false
+      this.#parts.records.merge(answer.page.rows)
+      cursors.pulled = Math.max(cursors.pulled + 1, answer.page.version)
+    }
+    return true
+  }
+
+  /** Sends the claims that this node has now. Returns whether that process has confirmed all. */
+  async push(name: string, process: string): Promise<boolean> {
+    const { host, records } = this.#parts
+    const [cursors, { version }] = [this.#cursorsOf(process), records]
+    while (name !== host.selfName && cursors.pushed < version) {
+      const page = records.page(cursors.pushed)
+      const answer = await this.ask(name, { op: 'push', rows: page.rows })
+      if (answer?.process !== process) return false
+      cursors.pushed = Math.max(cursors.pushed, page.version)
+    }
+    return true
+  }
+
+  #cursorsOf(process: string) {
+    const cursors = this.#cursorsByProcess.get(process) ?? { pulled: 0, pushed: 0 }
+    this.#cursorsByProcess.delete(process)
+    this.#cursorsByProcess.set(process, cursors)
+    const [oldest = ''] = this.#cursorsByProcess.keys()
+    if (this.#cursorsByProcess.size > CURSORS_MAX) this.#cursorsByProcess.delete(oldest)
+    return cursors
+  }
+}
+
+/** Runs a task for each member at once. Resolves with the results when all have ended, or the results are enough. */
+export function gather(
+  names: Iterable<string>,
+  task: (name: string) => Promise<Answer | undefined>,
+  isEnough?: (answers: Answers) => boolean,
+): Promise<Answers> {
+  const [answers, open] = [new Map<string, Answer>(), new Set(names)]
+  return new Promise((resolve) => {
+    const note = (name: string, answer?: Answer) => {
+      open.delete(name)
+      if (answer !== undefined) answers.set(name, answer)
+      if (open.size === 0 || isEnough?.(answers)) resolve(new Map(answers))
+    }
+    if (open.size === 0) resolve(answers)
+    for (const name of [...open])
+      task(name).then(
+        (answer) => note(name, answer),
+        () => note(name),
+      )
+  })
+}

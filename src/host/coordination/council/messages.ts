@@ -1,0 +1,122 @@
+// The questions and answers with which members change the term, as JSON. Each carries the term of its sender,
+// so any exchange spreads the latest one. The readers throw if a message is wrong.
+
+import type { Millis } from '../../../core/index.ts'
+import { fieldsOf, listOf, numberOf, textOf } from '../../base/fields.ts'
+import { ATTEMPTS_MAX, type Standing } from './acceptor.ts'
+import { epochOf, SEATS_MAX, type Seat, type Term } from './term.ts'
+
+export const COUNCIL_REQUEST = 'hearsay:council'
+/** The most claims in one message. */
+export const PAGE_ROWS_MAX = 2000
+/** The most silent members that one answer names. */
+export const ABSENT_MAX = 32
+
+export type Question =
+  /** With `doubts`, the sender has found no quorum. */
+  | { readonly op: 'poll'; readonly doubts?: boolean }
+  | { readonly op: 'promise'; readonly id: string }
+  | { readonly op: 'pull'; readonly since: number }
+  | { readonly op: 'push'; readonly rows: readonly unknown[] }
+  | { readonly op: 'accept'; readonly next: Term; readonly token: number }
+
+export interface Absentee {
+  readonly name: string
+  readonly address: string
+}
+
+/** The claims that have changed after a version of a table, up to `version`. */
+export interface Page {
+  readonly rows: readonly unknown[]
+  readonly version: number
+}
+
+export interface Answer extends Standing {
+  readonly process: string
+  readonly ageMs: Millis
+  readonly promised: string
+  /** False if it refuses a promise or a term. */
+  readonly agrees: boolean
+  /** It is leaving, or accepts no connections. */
+  readonly declines: boolean
+  /** The seeds have dropped its address, so other members may have taken over (listing.ts). */
+  readonly isFenced: boolean
+  /** It has just started, and a running cluster may be about to find it. */
+  readonly isSought: boolean
+  /** Its seeds, if they are a name or a function. */
+  readonly source: string
+  /** While it has no term: the members that have failed in silence, and may be a council. */
+  readonly absent: readonly Absentee[]
+  /** The version of its table of claims, and the highest fencing token that it knows. */
+  readonly version: number
+  readonly token: number
+  readonly page?: Page | undefined
+}
+
+export function readQuestion(text: string): Question & { readonly term: Term | undefined } {
+  const { op, term, doubts, id, since, rows, next, token } = fieldsOf(JSON.parse(text))
+  const known = { term: readOptionalTerm(term) }
+  if (op === 'promise') return { op, id: readId(id), ...known }
+  if (op === 'pull') return { op, since: readCount(since), ...known }
+  if (op === 'push') return { op, rows: listOf(rows, PAGE_ROWS_MAX), ...known }
+  if (op === 'accept') return { op, next: readTerm(next), token: readCount(token), ...known }
+  return { op: 'poll', doubts: doubts === true, ...known }
+}
+
+export function readAnswer(text: string): Answer {
+  const fields = fieldsOf(JSON.parse(text))
+  return {
+    term: readOptionalTerm(fields.term),
+    attempts: listOf(fields.attempts, ATTEMPTS_MAX).map(readTerm),
+    process: textOf(fields.process),
+    ageMs: numberOf(fields.ageMs, 0),
+    promised: readId(fields.promised),
+    agrees: fields.agrees === true,
+    declines: fields.declines === true,
+    isFenced: fields.isFenced === true,
+    isSought: fields.isSought === true,
+    source: textOf(fields.source),
+    absent: listOf(fields.absent, ABSENT_MAX).map(readAbsentee),
+    version: readCount(fields.version),
+    token: readCount(fields.token),
+    page: fields.page === undefined ? undefined : readPage(fields.page),
+  }
+}
+
+export const readCount = (value: unknown): number =>
+  Math.floor(numberOf(value, 0, Number.MAX_SAFE_INTEGER))
+
+export const readOptionalTerm = (value: unknown): Term | undefined =>
+  value === undefined ? undefined : readTerm(value)
+
+function readTerm(value: unknown): Term {
+  const { id, origin, seats } = fieldsOf(value)
+  const term = { id: readId(id), origin: readId(origin), seats: listOf(seats, SEATS_MAX) }
+  numberOf(term.seats.length, 1, SEATS_MAX)
+  return { ...term, seats: term.seats.map(readSeat) }
+}
+
+function readId(value: unknown): string {
+  const id = textOf(value)
+  readCount(epochOf(id))
+  return id
+}
+
+function readSeat(value: unknown): Seat {
+  const { process, listedBy } = fieldsOf(value)
+  return {
+    ...readAbsentee(value),
+    process: textOf(process),
+    listedBy: listedBy === undefined ? undefined : textOf(listedBy),
+  }
+}
+
+function readAbsentee(value: unknown): Absentee {
+  const { name, address } = fieldsOf(value)
+  return { name: textOf(name), address: textOf(address) }
+}
+
+function readPage(value: unknown): Page {
+  const { rows, version } = fieldsOf(value)
+  return { rows: listOf(rows, PAGE_ROWS_MAX), version: readCount(version) }
+}

@@ -1,0 +1,41 @@
+// Says why the council cannot decide, and what ends that. Errors, the log and `doctor` share these texts.
+// A member cannot tell a lost host from a partition, so no advice here may be followed without looking.
+
+import type { Obstacle } from './roll-call-rule.ts'
+
+const NAMES_SHOWN = 5
+
+export function obstacleText(obstacle: Obstacle): string {
+  switch (obstacle.kind) {
+    case 'outdated':
+      return `${shown(obstacle.names)} runs release 0.10.0, which votes by another rule; locks and jobs wait until all members run 0.11.0, so complete the upgrade`
+    case 'absent':
+      return `${shown(obstacle.names)} fell silent, and may be granting keys behind a partition; check the network. ${absentAdvice(obstacle)}`
+    case 'unheard':
+      return `the voters must be chosen anew, and ${shown(obstacle.names)} has not answered; check it with \`hearsay doctor\``
+    case 'seeds':
+      return `the seeds list ${shown(obstacle.names)}, which gives no answer and may be granting keys behind a partition; check the network, or take an address that is down for good out of join`
+    case 'no-listing':
+      return 'the name or function in join gives no answer, so other instances may be granting keys; check the name server'
+    case 'starting':
+      return 'a seed has just started, and a running cluster may be about to find it; try again'
+    case 'leases':
+      return 'all voters have ended, and a silent member may still hold a lease; work goes on within 30 s'
+    case 'only-leaves':
+      return 'no living member accepts connections, so none can vote; start one without outboundOnly'
+  }
+}
+
+function absentAdvice({ names, isComplete }: Extract<Obstacle, { kind: 'absent' }>): string {
+  const command = names
+    .slice(0, NAMES_SHOWN)
+    .map((name) => `hearsay remove ${name}`)
+    .join('; ')
+  const itself = isComplete ? 'Work goes on about a minute after join stops listing it. ' : ''
+  return `${itself}Only if you have seen on its host that it has stopped for good: ${command}`
+}
+
+function shown(names: readonly string[]): string {
+  const more = names.length > NAMES_SHOWN ? ` and ${names.length - NAMES_SHOWN} more` : ''
+  return names.slice(0, NAMES_SHOWN).join(', ') + more
+}

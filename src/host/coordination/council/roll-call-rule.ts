@@ -1,0 +1,65 @@
+// Judges a roll call, by which members found a term without a quorum of the last one. It has no clock and no I/O, and
+// `npm run verify votes` enumerates it. roll-call.ts collects the facts.
+//
+// Invariant: a roll call passes only if no process that could vote in another term is unaccounted for. An ended seat is
+// never just subtracted from a quorum: it may have chosen a successor first, which only the other members can reveal.
+
+import type { Absentee } from './messages.ts'
+
+export interface RollCallFacts {
+  /** The option `splitBrain: 'allow'`: silence counts as an end. */
+  readonly allowsSplit: boolean
+  /** Some member knows a term. Otherwise this is a cold start. */
+  readonly hasTerm: boolean
+  /** Living members that have not answered, and those of a release without the council. */
+  readonly unheard: readonly string[]
+  readonly outdated: readonly string[]
+  /** Seats, and members that may have got a seat, which have neither answered nor ended. */
+  readonly absent: readonly Absentee[]
+  /** Undefined if a name or function gives no answer. */
+  readonly seeds: SeedFacts | undefined
+  /** A running cluster may be about to find a member. */
+  readonly isSought: boolean
+  /** No seat has answered, and a member that may hold a lease fell silent less than a lease ago. */
+  readonly mayLackLeases: boolean
+}
+
+export interface SeedFacts {
+  /** A name or function lists all instances. Fixed seeds may name a host that is down for good. */
+  readonly isComplete: boolean
+  /** The number of listed addresses with a member. */
+  readonly reached: number
+  /** The listed addresses at which a process may run that is no member. */
+  readonly silent: readonly string[]
+}
+
+export type Obstacle =
+  | { readonly kind: 'outdated' | 'unheard' | 'seeds'; readonly names: readonly string[] }
+  | { readonly kind: 'absent'; readonly names: readonly string[]; readonly isComplete: boolean }
+  | { readonly kind: 'no-listing' | 'starting' | 'leases' | 'only-leaves' }
+
+/** Undefined if the members that have answered may found a term. */
+export function judgeRollCall(facts: RollCallFacts): Obstacle | undefined {
+  const { absent, allowsSplit, hasTerm, outdated, seeds, unheard } = facts
+  if (outdated.length > 0) return { kind: 'outdated', names: outdated }
+  if (absent.length > 0 && !allowsSplit) {
+    const names = [...new Set(absent.map(({ name }) => name))]
+    return { kind: 'absent', names, isComplete: seeds?.isComplete ?? true }
+  }
+  if (unheard.length > 0) return { kind: 'unheard', names: unheard }
+  if (!hasTerm && facts.isSought) return { kind: 'starting' }
+  if (allowsSplit) return undefined
+  if (seeds === undefined) return hasTerm ? leasesOf(facts) : { kind: 'no-listing' }
+  return areSeedsAccounted(seeds, hasTerm)
+    ? leasesOf(facts)
+    : { kind: 'seeds', names: seeds.silent }
+}
+
+/** Two cold starts with fixed seeds share a seed if each reaches more of them than it misses. */
+function areSeedsAccounted({ isComplete, reached, silent }: SeedFacts, hasTerm: boolean): boolean {
+  return silent.length === 0 || (!isComplete && (hasTerm || reached > silent.length))
+}
+
+function leasesOf({ mayLackLeases }: RollCallFacts): Obstacle | undefined {
+  return mayLackLeases ? { kind: 'leases' } : undefined
+}

@@ -1,0 +1,48 @@
+// Brings the end of a job to a quorum of the seats, and repeats that until one has confirmed it.
+// Without the report, the key would become free when the lease ends, and the job could run again.
+
+import { backOffMs } from '../../../../core/base/back-off.ts'
+import { WaitGroup } from '../../../base/async/waiting.ts'
+import type { TableHost } from '../../hand-over/table.ts'
+import { ASK_MS, PAUSE_MS_MAX, PAUSE_MS_MIN } from '../../hand-over/times.ts'
+import type { Claim } from '../protocol/claims.ts'
+import { type BallotParts, holdRound } from './ballot.ts'
+
+export class Reports {
+  /** The number of claims that no quorum has confirmed yet. */
+  open = 0
+  readonly #parts: BallotParts & { readonly host: TableHost }
+  readonly #pauses: WaitGroup
+
+  constructor(parts: BallotParts & { readonly host: TableHost }) {
+    this.#parts = parts
+    this.#pauses = new WaitGroup(parts.host.clock)
+  }
+
+  /** Resolves with false if the time of the claim or this node has ended before a quorum had it. */
+  async send(claim: Claim): Promise<boolean> {
+    const round = {
+      request: { put: claim },
+      askMs: ASK_MS,
+      minimum: 0,
+      isOrdered: false,
+      recipients: new Set<string>(),
+    }
+    this.open++
+    try {
+      for (let retries = 0; (await holdRound(this.#parts, round)).kind !== 'won'; retries++) {
+        if (retries > 0 && this.#parts.host.clock.now() >= claim.untilMs) return false
+        await this.#pauses.pause(backOffMs(retries, PAUSE_MS_MIN, PAUSE_MS_MAX), {})
+      }
+      return true
+    } catch {
+      return false
+    } finally {
+      this.open--
+    }
+  }
+
+  close(error: Error): void {
+    this.#pauses.end(error)
+  }
+}
