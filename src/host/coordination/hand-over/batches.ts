@@ -6,7 +6,7 @@
 // neither places nor drops the new one.
 
 import type { Keepers } from './keepers.ts'
-import { hasVotes, ownersOf, type Placed, type Placement, receiversOf } from './placement.ts'
+import type { Placed, Placement } from './placement.ts'
 import type { Table, TableHost } from './table.ts'
 
 export interface BatchParts {
@@ -21,15 +21,12 @@ interface Sent {
   readonly row: Placed
   /** If not, this node drops the row once its receivers have confirmed it. */
   readonly isOwnedHere: boolean
-  readonly goesToAll: boolean
 }
 
 export class Batches {
   readonly #parts: BatchParts
   /** The rows of the present batch that have not changed since they were sent. */
   readonly #sent = new Map<string, Sent>()
-  /** The votes that all their owners have confirmed to this node. `receiversOf` needs to know that. */
-  readonly #sentToAll = new WeakSet<Placed>()
   /** The rows that at least one owner has confirmed since this node stopped keeping rows. */
   #taken = new WeakSet<Placed>()
 
@@ -61,11 +58,10 @@ export class Batches {
     })
     await Promise.all(sending)
     // Rows that have changed during the wait are no longer in `#sent`.
-    for (const [key, { row, isOwnedHere, goesToAll }] of this.#sent) {
+    for (const [key, { row, isOwnedHere }] of this.#sent) {
       if (refused.has(key)) continue
-      if (goesToAll && hasVotes(table)) this.#sentToAll.add(row)
       row.placed = placement
-      if (!isOwnedHere) table.drop?.(key)
+      if (!isOwnedHere) table.drop(key)
     }
     this.#sent.clear()
   }
@@ -78,19 +74,12 @@ export class Batches {
     for (const key of keys) {
       const row = table.get(key)
       if (row === undefined || row.placed === placement) continue
-      const owners = ownersOf(table, key, row, placement)
-      const wasSentToAll = this.#sentToAll.has(row)
-      const receivers = receiversOf(table, {
-        key,
-        row,
-        owners,
-        selfName,
-        now: placement,
-        wasSentToAll,
-      })
-      const goesToAll = receivers === undefined
-      this.#sent.set(key, { row, isOwnedHere: owners.includes(selfName), goesToAll })
-      for (const owner of receivers ?? owners) {
+      const owners = placement.owners(key, table.replicas)
+      const { placed } = row
+      // A node that leaves has no second chance, so it sends the row to all owners.
+      const goesToAll = placed === undefined || (placed.has(selfName) && !placement.has(selfName))
+      this.#sent.set(key, { row, isOwnedHere: owners.includes(selfName) })
+      for (const owner of goesToAll ? owners : placement.newOwners(key, table.replicas, placed)) {
         if (owner === selfName) continue
         if (!keysByOwner.has(owner)) keysByOwner.set(owner, [])
         keysByOwner.get(owner)?.push(key)

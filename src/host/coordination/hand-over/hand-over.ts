@@ -7,33 +7,24 @@
 // This file connects them, answers the messages of exchange.ts, and has the phases: unused, joining, open, closed.
 // Invariant: a node that leaves takes no rows and says so, so their sender keeps them. Otherwise two leaving
 // members could hand a row to each other.
-//
-// The table of `once` is special, since its rows are votes. Every member has it, and each vote goes straight to the five
-// nearest members, so some changed row is always under way. `hasVotes` marks where that matters.
 
 import type { Millis } from '../../../core/index.ts'
 import type { Message } from '../../api/messages-api.ts'
-import { WaitGroup } from '../../base/async/waiting.ts'
 import { Arrivals } from './arrivals.ts'
 import { exchange, readRequest, type Status, writeStatus } from './exchange.ts'
 import { Keepers } from './keepers.ts'
 import { LeaveReports } from './leave-reports.ts'
 import { Membership } from './membership.ts'
-import { hasVotes, type Placed, type Placement } from './placement.ts'
+import type { Placed, Placement } from './placement.ts'
 import { Rebalancer } from './rebalancer.ts'
-import { FEW } from './roster.ts'
 import type { Table, TableHost } from './table.ts'
 import { ASK_MS, SETTLE_MS } from './times.ts'
 
-/** No row goes to a silent member. With three of those, a majority of a key's five voters could lack its row. */
-const SILENT_MAX = 2
-
 /** The part of a hand-over that its table may use. */
-export interface TableHandOver
-  extends Pick<HandOver, 'open' | 'isLeaving' | 'isAtRest' | 'handedOver'> {
-  readonly membership: Pick<Membership, 'keeperOf' | 'confirmedOwner' | 'askPresumed' | 'passOver'>
+export interface TableHandOver extends Pick<HandOver, 'open' | 'isLeaving'> {
+  readonly membership: Pick<Membership, 'keeperOf' | 'confirmedOwner' | 'passOver'>
   readonly placement: Pick<Placement, 'owners'>
-  readonly rebalancer: Pick<Rebalancer, 'replicate' | 'sendNow' | 'markPlaced'>
+  readonly rebalancer: Pick<Rebalancer, 'replicate' | 'sendNow'>
   readonly arrivals: Pick<Arrivals, 'wait'>
 }
 
@@ -48,8 +39,6 @@ export class HandOver {
   /** Members that asked for this table before the node had it. They have kept the rows that now belong here. */
   readonly #askers: string[]
   readonly #reports: LeaveReports
-  /** The open calls of `handedOver`. */
-  readonly #waits = new Set<WaitGroup>()
   #phase: 'unused' | 'joining' | 'open' | 'closed' = 'unused'
   isLeaving = false
   isLeaf = false
@@ -61,7 +50,7 @@ export class HandOver {
     this.#askers = askers
     const keepers = new Keepers(host.selfName, () => this.rebalancer.scan())
     const status = () => this.#status()
-    const onProgress = () => this.#onProgress()
+    const onProgress = () => this.#reports.update()
     const parts = { host, table, keepers, onProgress, send: this.#send.bind(this) }
     this.keepers = keepers
     this.rebalancer = new Rebalancer(parts)
@@ -84,8 +73,6 @@ export class HandOver {
     this.#phase = 'joining'
     this.arrivals.beginJoin()
     this.selfChanged()
-    // Otherwise the first votes would be placed on this node alone, and move as soon as the others have answered.
-    if (hasVotes(this.#table)) this.membership.presumeAll()
     const collect = () => this.#collectRows(roster.metMs)
     ready({}).then(collect, collect)
   }
@@ -115,17 +102,6 @@ export class HandOver {
     for (const name of roster.names) this.membership.meet(name)
     for (const name of this.#askers.splice(0)) this.membership.askStatus(name)
     this.arrivals.endJoin()
-  }
-
-  /**
-   * Whether the rows have followed each change of the roster: none must move, and each member is known and stays.
-   * Until that holds on all members, a vote must also ask the voters from before the change.
-   */
-  get isAtRest(): boolean {
-    if (this.#phase !== 'open' || this.rebalancer.isScanning) return false
-    const states = [...this.#host.roster.names].map((name) => this.keepers.get(name)?.state)
-    if (states.includes(undefined) || states.includes('leaving')) return false
-    return this.keepers.silent().length <= SILENT_MAX
   }
 
   // ---- leaving ----------------------------------------------------------------------------
@@ -158,15 +134,6 @@ export class HandOver {
     return !this.isDone && this.#table.keys().some(isOwed)
   }
 
-  /** Resolves when the rows of these keys have left this node, when `isDone` holds, or at this time. */
-  async handedOver(keys: readonly string[], untilMs: Millis): Promise<void> {
-    const haveLeft = () => keys.every((key) => this.rebalancer.isHandedOver(key))
-    const wait = new WaitGroup(this.#host.clock, () => this.isDone || haveLeft())
-    this.#waits.add(wait)
-    await wait.until(untilMs)
-    this.#waits.delete(wait)
-  }
-
   close(): void {
     if (this.isLeaving && this.isOpen) this.#reportUntaken()
     this.#phase = 'closed'
@@ -184,12 +151,6 @@ export class HandOver {
     const members = lacking.length + [...roster.leaves].filter((name) => name !== selfName).length
     const rows = members > 0 ? this.#table.keys().length : 0
     if (rows > 0) this.#table.onUntaken?.(rows, members)
-  }
-
-  /** Each part reports its own progress here, since that may end a wait for a leave. */
-  #onProgress(): void {
-    this.#reports.update()
-    for (const wait of this.#waits) wait.check()
   }
 
   // ---- messages ---------------------------------------------------------------------------
@@ -234,25 +195,14 @@ export class HandOver {
   #onRows(from: string, status: Status, rows: readonly unknown[]): void {
     if (rows.length > 0) this.open()
     if (this.isOpen) this.membership.update(from, status.keeper)
-    for (const row of rows) this.#receive(row)
-    // The sender is rebalancing. Some of its rows must go on to a newcomer, which should wait for those too.
-    if (rows.length > 0 && status.isSending) this.rebalancer.countAsScan()
-  }
-
-  /** Merges a row, and sends a change on to its owners. Not if it has many owners, or they would all connect to each other. */
-  #receive(written: unknown): void {
-    const key = this.#table.merge(written)
-    if (key === undefined) return
-    const row = this.#table.get(key)
-    const isCommon = row && this.#table.replicas(row) > FEW && !this.#host.roster.isFew
-    if (isCommon) this.rebalancer.markPlaced(key)
-    else this.rebalancer.replicate(key)
+    for (const row of rows) {
+      const key = this.#table.merge(row)
+      if (key !== undefined) this.rebalancer.replicate(key)
+    }
   }
 
   #status() {
-    const { isBusy, isScanning } = this.rebalancer
-    // Others wait while this node is sending. Votes never stop, so only the rows of a scan count there.
-    const isSending = hasVotes(this.#table) ? isScanning : isBusy
+    const isSending = this.rebalancer.isBusy
     const isReceiving = this.arrivals.hasSources
     return writeStatus(this.#host.processId, this, { isSending, isReceiving })
   }

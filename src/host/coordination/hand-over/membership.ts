@@ -55,16 +55,13 @@ export class Membership {
   meet(name: string, hasRestarted = false): void {
     const { roster, selfName } = this.#host
     if (!this.#parts.self.isOpen || name === selfName) return
-    if (roster.showsRestarts(name)) this.#questions.withoutBootId.delete(name)
-    else this.#questions.withoutBootId.add(name)
-    if (roster.isFew || this.#questions.withoutBootId.has(name)) return this.askStatus(name)
+    if (roster.isFew || !roster.showsRestarts(name)) return this.askStatus(name)
     if (hasRestarted || this.keeperOf(name) === undefined) return this.#keepers.presume(name)
     // A silent or absent member may have the table by now. For any other, the known state still holds.
     if (this.#keepers.lacksStatus(name)) this.askStatus(name)
   }
 
   memberGone(name: string): void {
-    this.#questions.withoutBootId.delete(name)
     this.#parts.reports.forget(name)
     this.#keepers.set(name, undefined)
     this.#parts.onProgress()
@@ -74,9 +71,8 @@ export class Membership {
   update(name: string, keeper: Keeper | undefined): void {
     // The status of a leaf says that it leaves, but it will stay and send no rows.
     if (this.#host.roster.leaves.has(name)) return this.memberGone(name)
-    // Nothing tells this node when a silent member is back, or when one without a boot id restarts.
-    if (keeper?.state === 'silent' || this.#questions.withoutBootId.has(name))
-      this.#questions.planPoll()
+    // Nothing tells this node when a silent member is back.
+    if (keeper?.state === 'silent') this.#questions.planPoll()
     const isAsPresumed = this.keeperOf(name)?.isPresumed === true && keeper?.state === 'keeps'
     const hasChanged = this.#keepers.set(name, keeper)
     if (hasChanged && keeper !== undefined) this.#onNewStatus(name, keeper, isAsPresumed)
@@ -84,12 +80,11 @@ export class Membership {
 
   /** A member that has a new status may have rows that now belong to this node. */
   #onNewStatus(name: string, { state, processId }: Keeper, isAsPresumed: boolean): void {
-    const { self, table } = this.#parts
+    const { self } = this.#parts
     // A leaving member sends all its rows to those that stay.
     if (state === 'leaving' && !self.isLeaving) self.arrivals.expect(name)
     // A silent member, or one without the table, has sent no status and cannot be asked further.
     if (processId === undefined) return
-    table.onProcess?.(name, processId)
     // The question tells the member of this process, and goes on until its rows are here. Among many members, that is
     // needless if it has only confirmed the presumption: the placement is the same, so no rows move.
     const mayMoveRows = !isAsPresumed || self.arrivals.isNew || this.#host.roster.isFew
@@ -115,17 +110,6 @@ export class Membership {
   }
 
   // ---- presumed keepers -------------------------------------------------------------------
-
-  presumeAll(): void {
-    const { roster, selfName } = this.#host
-    for (const name of roster.names)
-      if (name !== selfName && roster.showsRestarts(name)) this.#keepers.presume(name)
-  }
-
-  askPresumed(): void {
-    for (const name of this.#host.roster.names)
-      if (this.keeperOf(name)?.isPresumed) void this.#questions.ask(name)
-  }
 
   /** The first owner of a key that has the table. */
   confirmedOwner(key: string): string | Promise<string> {

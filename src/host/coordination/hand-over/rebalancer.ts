@@ -1,13 +1,10 @@
 // Decides when rows are sent to their owners: after a change of a row, and in a scan of all rows after a change of
 // the placement. One loop does both, a batch at a time. batches.ts sends each batch, and handles its confirmations.
-//
-// A newcomer must not answer before its rows have arrived, and those come from scans. So `isScanning` tells that
-// work from ordinary changes, of which a busy table always has some.
 
 import { nextIteration } from '../../base/async/waiting.ts'
 import { Batches, type BatchParts } from './batches.ts'
 import { BATCH_ROWS } from './exchange.ts'
-import { ownersOf, type Placement } from './placement.ts'
+import type { Placement } from './placement.ts'
 import type { TableHost } from './table.ts'
 
 export interface RebalancerParts extends BatchParts {
@@ -23,10 +20,6 @@ export class Rebalancer {
   readonly #changed = new Set<string>()
   /** The placement has changed since the last scan began. */
   #needsScan = false
-  /** `#changed` has rows that came from the scan of another member. */
-  #relaysScan = false
-  /** The batches that are being sent began for one of these two reasons. */
-  #isInScan = false
   #isBusy = false
   #isClosed = false
 
@@ -39,21 +32,11 @@ export class Rebalancer {
     return this.#isBusy
   }
 
-  /** Whether rows must still move because a placement has changed, here or on the member that sent them. */
-  get isScanning(): boolean {
-    return this.#needsScan || this.#relaysScan || this.#isInScan
-  }
-
-  /** Whether a row is gone from here, or placed among keepers that no longer include this node. */
-  isHandedOver(key: string): boolean {
-    const row = this.#parts.table.get(key)
-    return row === undefined || row.placed?.has(this.#parts.host.selfName) === false
-  }
-
   /** Whether at least one owner has taken over a row. It passes the row on to the owners that still lack it. */
   isTaken(key: string): boolean {
     const row = this.#parts.table.get(key)
-    return (row !== undefined && this.#batches.isTaken(row)) || this.isHandedOver(key)
+    if (row === undefined || this.#batches.isTaken(row)) return true
+    return row.placed?.has(this.#parts.host.selfName) === false
   }
 
   /** Checks all rows against the present placement. */
@@ -72,23 +55,14 @@ export class Rebalancer {
   /** Sends a row at once, beside the batches, for a process that may be about to end. Nothing repeats it. */
   sendNow(key: string): void {
     const { host, keepers, send, table } = this.#parts
-    const row = table.get(key)
-    if (row === undefined || this.#isClosed) return
-    for (const owner of ownersOf(table, key, row, keepers.placement))
+    if (table.get(key) === undefined || this.#isClosed) return
+    for (const owner of keepers.placement.owners(key, table.replicas))
       if (owner !== host.selfName) void send(owner, [key])
   }
 
-  /** Notes a change that the other owners receive from its writer. Sends nothing. */
+  /** Notes a change of a row whose only owner is this node. Sends nothing. */
   markPlaced(key: string): void {
     this.#noteChange(key, this.#parts.keepers.placement)
-  }
-
-  /**
-   * The rows that have just arrived came from a scan. A leaver may not know a newcomer yet, so its rows reach that
-   * one through this node. The newcomer would stop waiting too early unless passing them on counted as a scan.
-   */
-  countAsScan(): void {
-    this.#relaysScan ||= this.#changed.size > 0
   }
 
   close(): void {
@@ -111,9 +85,7 @@ export class Rebalancer {
     if (!table.sendsAtOnce?.()) await nextIteration(host.clock)
     while (this.#needsScan || this.#changed.size > 0) {
       const keys = this.#needsScan ? table.keys() : [...this.#changed]
-      this.#isInScan = this.#needsScan || this.#relaysScan
       this.#needsScan = false
-      this.#relaysScan = false
       this.#changed.clear()
       for (let at = 0; at < keys.length && !this.#isClosed; at += BATCH_ROWS) {
         await this.#batches.send(keys.slice(at, at + BATCH_ROWS))
@@ -121,7 +93,6 @@ export class Rebalancer {
         await nextIteration(host.clock)
       }
     }
-    this.#isInScan = false
     this.#isBusy = false
     onProgress()
   }

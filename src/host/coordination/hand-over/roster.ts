@@ -1,4 +1,4 @@
-// The members that may vote and keep rows: all that take requests, except leaves, which are the outbound-only
+// The members that may have a seat and keep rows: all that take requests, except leaves, which are the outbound-only
 // members. It reads the member table, and so needs no connection to any of them.
 //
 // A process that restarts quickly looks unchanged in that table, although it has lost its rows. So
@@ -30,13 +30,10 @@ export interface RosterParts {
 export class Roster {
   /** When this node met its first other member. */
   metMs: Millis = Number.NEGATIVE_INFINITY
-  /** Since when any member may have rows: the first time that one showed a boot id, or was unable to show one. */
-  usedMs: Millis = Number.POSITIVE_INFINITY
   readonly #parts: RosterParts
   readonly #leaves = new Set<string>()
   /** The members whose meta has no room for a boot id. */
   readonly #lackingRoom = new Set<string>()
-  readonly #joinedMsByName = new Map<string, Millis>()
   readonly #bootIdByName = new Map<string, string>()
   readonly #names: Set<string>
   #rendezvous: Rendezvous | undefined
@@ -63,7 +60,7 @@ export class Roster {
     return this.#parts.machine.size - this.#leaves.size <= FEW
   }
 
-  /** Such a node has no vote. A leaf that is the whole cluster decides for itself. */
+  /** Such a node has no seat. A leaf that is the whole cluster decides for itself. */
   get isLeafAmongOthers(): boolean {
     return this.#leaves.has(this.#parts.selfName) && this.#parts.machine.clusterSize > 1
   }
@@ -88,19 +85,6 @@ export class Roster {
     return this.#rendezvous.nearest(key, count)
   }
 
-  /** The nearest members. If the roster is empty, as for a leaf that is the whole cluster, this node votes by itself. */
-  voters(key: string, count: number): readonly string[] {
-    return this.#names.size > 0 || this.isLeafAmongOthers
-      ? this.nearest(key, count)
-      : [this.#parts.selfName]
-  }
-
-  /** Whether this node has known a member for less than this time. */
-  hasJoinedWithin(name: string, ms: Millis): boolean {
-    const joinedMs = this.#joinedMsByName.get(name)
-    return joinedMs !== undefined && this.#parts.clock.now() < joinedMs + ms
-  }
-
   view(name: string): MemberView | undefined {
     return this.#parts.machine.memberView(name)
   }
@@ -114,7 +98,6 @@ export class Roster {
   announceBootId(): void {
     if (this.#hasBootId) return
     this.#hasBootId = true
-    this.usedMs = Math.min(this.usedMs, this.#parts.clock.now())
     const random = new Random(this.#parts.clock.seed())
     const letters = Array.from({ length: BOOT_ID_LENGTH }, () =>
       (10 + random.below(26)).toString(36),
@@ -132,8 +115,6 @@ export class Roster {
     const { name } = member
     const { clock, selfName } = this.#parts
     if (name !== selfName && !Number.isFinite(this.metMs)) this.metMs = clock.now()
-    if (change === 'join' && name !== selfName) this.#joinedMsByName.set(name, clock.now())
-    else if (isGone(member)) this.#joinedMsByName.delete(name)
     if (name === selfName) this.#ownAddress = undefined
     this.#classify(member)
     if (include(this.#names, name, mayKeep(member))) this.#rendezvous = undefined
@@ -151,8 +132,6 @@ export class Roster {
     const { name } = member
     // The marks of a member are a short text in its meta. Their small letters are the boot id.
     const bootId = member.marks?.match(/[a-z]+/)?.[0]
-    const mayHaveRows = bootId !== undefined || (mayKeep(member) && !this.showsRestarts(name))
-    if (mayHaveRows) this.usedMs = Math.min(this.usedMs, this.#parts.clock.now())
     const before = this.#bootIdByName.get(name)
     if (bootId === undefined || change === 'forget') this.#bootIdByName.delete(name)
     else this.#bootIdByName.set(name, bootId)

@@ -2,7 +2,7 @@
 //
 // - This node expects rows from the member. That begins when either is new or the member leaves, and ends with a
 //   status that has no rows left to send (arrivals.ts).
-// - Nothing else would show a change. So it polls silent members, and those whose restart the member table hides.
+// - The member is silent. Nothing else would show that it answers again.
 //
 // Invariant: a status is ignored if other news of its member came while it was under way, since it may be that of
 // an earlier process.
@@ -36,15 +36,12 @@ export interface QuestionParts {
 type OnAnswer = (name: string, keeper: Keeper | undefined) => void
 
 export class StatusQuestions {
-  /** The members whose restart the member table would not show. */
-  readonly withoutBootId = new Set<string>()
   readonly #parts: QuestionParts
   readonly #onAnswer: OnAnswer
   readonly #asked = new Set<string>()
   readonly #closed = new AbortController()
   readonly #nextPoll: Alarm
   #isPollPlanned = false
-  #polls = 0
 
   constructor(parts: QuestionParts, onAnswer: OnAnswer) {
     this.#parts = parts
@@ -98,15 +95,10 @@ export class StatusQuestions {
     return { to, keys: [], timeoutMs: STATUS_MS, ownStatus }
   }
 
-  /** Asks all silent members, and the next one of those without a boot id. */
   #poll(): void {
-    const { keepers, self, table } = this.#parts
-    const [silent, names] = [keepers.silent(), [...this.withoutBootId]]
+    const silent = this.#parts.keepers.silent()
     this.#isPollPlanned = false
-    if (silent.length + names.length > 0) this.planPoll()
+    if (silent.length > 0) this.planPoll()
     for (const name of silent) void this.ask(name)
-    if (self.isLeaving || !table.looksForRestarts?.()) return
-    const next = names[this.#polls++ % names.length]
-    if (next !== undefined) void this.ask(next)
   }
 }

@@ -5,13 +5,15 @@ import type { Logger } from '../../api/node-api.ts'
 import type { Waiting } from '../../api/waiting-api.ts'
 import type { Clock } from '../../base/clock.ts'
 import type { Paths } from '../../network/links/paths.ts'
-import type { Placed, Replicas } from './placement.ts'
+import type { Placed } from './placement.ts'
 import type { Roster } from './roster.ts'
 
 /** A table whose rows live at the owners of their keys. */
-export interface Table<Row extends Placed> extends Replicas<Row> {
+export interface Table<Row extends Placed> {
   /** The name of its requests. */
   readonly name: string
+  /** How many members keep each row. */
+  readonly replicas: number
   readonly keys: () => readonly string[]
   /** Undefined if the key has nothing to hand over. */
   readonly get: (key: string) => Row | undefined
@@ -19,10 +21,8 @@ export interface Table<Row extends Placed> extends Replicas<Row> {
   write(key: string, row: Row): unknown
   /** Merges what `write` made; repeating that must change nothing. Returns the key if the row may have to move on. */
   readonly merge: (written: unknown) => string | undefined
-  /** Removes a row that its owners have confirmed. Without it, rows stay until they expire. */
-  readonly drop?: (key: string) => void
-  /** Whether to poll the members without a boot id. Not needed if each process opens the table by itself. */
-  readonly looksForRestarts?: () => boolean
+  /** Removes a row that its owners have confirmed. */
+  readonly drop: (key: string) => void
   /** Called when `leave()` begins. Rows that it writes are handed over too. */
   readonly onLeave?: () => void
   /** Whether a leave that loses this row has still finished its work. */
@@ -31,8 +31,6 @@ export interface Table<Row extends Placed> extends Replicas<Row> {
   readonly sendsAtOnce?: () => boolean
   /** Called at the end of a leave, if rows are lost because no member that stays can keep them. */
   readonly onUntaken?: (rows: number, members: number) => void
-  /** Receives the id of each process that has the table. */
-  readonly onProcess?: (name: string, id: string) => void
 }
 
 export interface TableHost extends Pick<NodeMessages, 'request' | 'onRequest'> {

@@ -40,7 +40,7 @@ export class Tables {
 
   /** Adds a table whose rows have one owner each. Other copies of the package call this too. */
   add<Row extends Placed>(table: SingleOwnerTable<Row>): SingleOwner {
-    return singleOwner(this.#handOverFor({ replicas: () => 1, ...table }), this.host.selfName)
+    return singleOwner(this.#handOverFor({ replicas: 1, ...table }), this.host.selfName)
   }
 
   #has(table: string): boolean {

@@ -1,4 +1,4 @@
-// The durations that the vote and the hand-over share.
+// The durations that leases and the hand-over share.
 
 /** A member that does not answer in this time counts as silent. */
 export const ASK_MS = 2000
@@ -8,8 +8,6 @@ export const STATUS_MS = 1000
 export const GOSSIP_MS = 1000
 /** Members that start together know each other this long after they have met the first one. */
 export const SETTLE_MS = 2000
-/** A hand-over that no member confirms counts as over after this time. It outlasts a cut-off holder's lease of 30 s. */
-export const HAND_OVER_MS = 30_000
 /** The first pause between two questions about a member's progress. */
 export const PROGRESS_MS = 20
 /** The pause between two votes doubles between these times. No other question waits longer for its repeat. */

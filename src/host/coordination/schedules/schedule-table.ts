@@ -39,7 +39,7 @@ export class ScheduleTable {
       keys: () => [...new Set([...noted(), ...recorded()])],
       // The hand-over notes on this object where the row is. A record outlasts the notes.
       get: (job) => recordOf(job) ?? notesOf(job),
-      replicas: () => REPLICAS,
+      replicas: REPLICAS,
       write: (job) =>
         writeRow({ notes: notesOf(job)?.notes ?? [], record: recordOf(job) }, clock.now()),
       merge: (written) => this.#merge(written),
