@@ -24,7 +24,7 @@ const NAMES = Object.keys(WORKLOADS)
 
 const flags = readFlags(
   'npm run verify api-storm -- [--seeds 200] [--from 1] [--seed S] [--plan FILE] [--only A,B [--large | --wide]] [--deploy] [--shrink 3] [--workers 2]',
-  `Checks the guarantees of the public API under random faults. --deploy plays only deployments. --only takes ${NAMES.join(', ')}; or else slow-start or failed-start.`,
+  `Checks the guarantees of the public API under random faults. --deploy plays only deployments. --only takes ${NAMES.join(', ')}; or else council, slow-start or failed-start.`,
 )
 
 const only = flags.text('only', '')
@@ -77,6 +77,7 @@ function readPlans(): readonly Plan[] {
   if (file !== '') return [readPlan(file)]
   const plansOf = (seed: number) => {
     if (
+      only === 'council' ||
       only === 'histories' ||
       only === 'slow-member' ||
       only === 'slow-start' ||

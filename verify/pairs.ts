@@ -1,6 +1,5 @@
 // `npm run verify pairs`: lets each fault meet each join, leave and restart in virtual time, and judges
-// locks and jobs without a quorum. A sweep passes if every rule has judged a case, and every cell holds
-// except those of pairs/known-failures.ts, which must fail as listed. With `--cell`, any failure gives the exit code 1.
+// locks and jobs with default options. A sweep passes if every cell holds, and every rule has judged a case.
 
 import { readFlags } from '../bench/support/flags.ts'
 import { Progress } from '../bench/support/progress.ts'
@@ -16,7 +15,6 @@ import {
 } from './pairs/cells.ts'
 import { type Note, timeOf } from './pairs/fleet.ts'
 import { type Finding, outcomeOf, RULES } from './pairs/judge.ts'
-import { compareWithKnown, KNOWN_FAILURES } from './pairs/known-failures.ts'
 import { judge, type Outcome, play } from './pairs/play.ts'
 import { spreadOver } from './support/pool.ts'
 
@@ -42,10 +40,9 @@ function readCells(): readonly Cell[] {
     flags.integer('keys', keys, KEYS_MIN),
     flags.integer('seed', 1, 0),
   )
-  const listed = [...HARD_CELLS, ...KNOWN_FAILURES.map(({ cell }) => cell)]
-  const names = listed.map(nameOf)
+  const names = HARD_CELLS.map(nameOf)
   let cells = [
-    ...listed,
+    ...HARD_CELLS,
     ...drawn.filter((cell, at) => at % step === 0 && !names.includes(nameOf(cell))),
   ]
   for (const [flag, field] of Object.entries(FILTERS).filter(([flag]) => flags.has(flag))) {
@@ -63,7 +60,7 @@ async function sweep(cells: readonly Cell[]): Promise<boolean> {
   const progress = new Progress(cells.length, 'cells')
   const failures: Outcome[] = []
   const counts = new Map<string, number>()
-  let [played, unexpected] = [0, 0]
+  let played = 0
   await spreadOver<Cell, Outcome>({
     module: new URL('./pairs/worker.js', import.meta.url),
     items: cells,
@@ -71,11 +68,10 @@ async function sweep(cells: readonly Cell[]): Promise<boolean> {
     workers: flags.integer('workers', 2),
     onResult: (outcome) => {
       const [finding] = outcome.findings
-      const known = compareWithKnown(outcome)
-      if (finding) failures.push(outcome)
-      if (known ? !known.isAsListed : finding) unexpected++
-      if (known) progress.say(known.text)
-      else if (finding) progress.say(`${nameOf(outcome.cell)} fails: ${finding.rule}`)
+      if (finding) {
+        failures.push(outcome)
+        progress.say(`${nameOf(outcome.cell)} fails: ${finding.rule}`)
+      }
       for (const [name, count] of Object.entries(outcome.counts))
         counts.set(name, count + (counts.get(name) ?? 0))
       progress.show(++played, failures.length)
@@ -95,9 +91,9 @@ async function sweep(cells: readonly Cell[]): Promise<boolean> {
   for (const rule of idle) console.log(`the rule '${rule}' has judged no case; play more cells`)
   const { user, system } = process.cpuUsage()
   console.log(
-    `${played - failures.length} of ${played} cells hold, with ${unexpected} unexpected results; ${Math.round((user + system) / 1e6)} s of processor time`,
+    `${played - failures.length} of ${played} cells hold; ${Math.round((user + system) / 1e6)} s of processor time`,
   )
-  return unexpected + idle.length === 0
+  return failures.length + idle.length === 0
 }
 
 function printRule(rule: string, text: string, failures: readonly Outcome[], judged: number): void {
@@ -140,8 +136,6 @@ async function replay(name: string): Promise<boolean> {
       atMs: call.atMs,
       text: `${call.by.id} asks for ${keyName}, and ${outcomeOf(call)}`,
     })
-  for (const { cause, fromMs, toMs } of history.fleet.splits.all)
-    lines.push({ atMs: fromMs, text: `split until ${timeOf(toMs)}, by ${cause}` })
   for (const { atMs, text } of [...history.fleet.notes, ...lines].sort(
     (one, other) => one.atMs - other.atMs,
   ))
@@ -151,8 +145,6 @@ async function replay(name: string): Promise<boolean> {
     console.log(`${rule}: ${own.length} of ${counts[rule] ?? 0} cases`)
     for (const { key, what } of own.slice(0, examples)) console.log(`  --key ${key}  ${what}`)
   }
-  const known = compareWithKnown({ cell, findings, counts })
-  if (known) console.log(known.text)
   return findings.length === 0
 }
 

@@ -25,8 +25,6 @@ export interface Outage {
 /** In a healthy network, all members know a new process after this time. */
 export const KNOWN_MS = 5000
 const SHORT_MS = 1000
-/** These end sessions at once. */
-const REFUSING: readonly FaultKind[] = ['reject', 'firewall']
 
 /** An outage also touches a process that joins meanwhile, since it may strike its seeds. */
 export function touches(outage: Outage, one: Process, other: Process): boolean {
@@ -39,11 +37,15 @@ export function meetsJoin({ fromMs, overMs }: Outage, { startMs }: Process): boo
   return startMs + KNOWN_MS > fromMs && startMs < overMs
 }
 
+/** Whether it refuses connections, which ends sessions at once. */
+export function isRefusing({ kind }: Outage): boolean {
+  return kind === 'reject' || kind === 'firewall'
+}
+
 /** Whether all calls must outlast it. */
-export function isShort({ kind, fromMs, toMs }: Outage): boolean {
-  return (
-    kind === 'disconnect' || (Math.round(toMs - fromMs) <= SHORT_MS && !REFUSING.includes(kind))
-  )
+export function isShort(outage: Outage): boolean {
+  const { kind, fromMs, toMs } = outage
+  return kind === 'disconnect' || (Math.round(toMs - fromMs) <= SHORT_MS && !isRefusing(outage))
 }
 
 /** Retries double their distance, so the next one comes as late as the outage was long, and within a dial's 10 s. */

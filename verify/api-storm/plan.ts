@@ -66,6 +66,9 @@ export interface Plan {
   readonly delayMs: number
   readonly isEncrypted: boolean
   readonly hasTinyLimits: boolean
+  /** What the council learns from `join`. Default: a name. */
+  readonly seeds?: 'name' | 'fixed' | undefined
+  readonly splitBrain?: 'allow' | undefined
   /** A limit so low that these few members relay large payloads. */
   readonly payloadCopies?: number | undefined
   /** UDP is blocked for the whole storm, which excuses no failure. With `tcp-only` the nodes know that. */
@@ -106,6 +109,25 @@ const LOSSES = [
   'firewall',
 ] as const
 
+/** The faults that move seats or tokens, with their durations. The longest outlasts the delisting of a lost host. */
+const OF_COUNCIL: readonly (readonly [FaultKind, readonly number[]])[] = [
+  ['partition', [3000, 15_000, 40_000, 130_000]],
+  ['halves', [15_000, 40_000, 130_000]],
+  ['pause', [1500, 12_000, 40_000]],
+  ['cut', [3000, 40_000]],
+  ['one-way', [3000, 40_000]],
+  ['tcp', [3000, 40_000]],
+  ['clock', [0]],
+  ['clock', [0]],
+  ['kill', [0, 3000]],
+  ['kill-many', [0, 3000, 20_000]],
+  ['crash-many', [0, 20_000, 130_000]],
+  ['move', [0, 20_000]],
+  ['redeploy', [0, 1000]],
+  ['scale-up', [0]],
+  ['scale-down', [0]],
+]
+
 /** The workloads that leave no call to wait for. */
 export const WITHOUT_CALLS = ['members', 'owners']
 /** Long enough for both sides to fail each other, and to ask for keys afterwards. */
@@ -141,6 +163,7 @@ export function drawPlan(seed: number, workloads: readonly string[]): Plan {
     payloadCopies: pick(random, [undefined, undefined, 2, 2, 3]),
     ...([3, 9].includes(seed % 10) && { network: seed % 3 === 0 ? 'tcp-only' : 'no-udp' }),
     ...drawConditions(random),
+    seeds: drawSeeds(seed),
     workloads,
     faults: kinds === PROCESS_FAULTS ? faults : withDisconnects(random, faults),
   }
@@ -161,6 +184,32 @@ export function drawSmallPlan(seed: number, workloads: readonly string[]): Plan 
   }
   if (seed % 3 !== 2) return plan
   return beginWith(plan, inTurn(['cut', 'no-tcp', 'cut', 'reject', 'one-way']), LASTING_MS)
+}
+
+/**
+ * A plan for two to seven members whose faults change the council, and meet each other while they do. Every third
+ * begins with a partition that comes alone, and every fifth allows a split brain.
+ */
+export function drawCouncilPlan(seed: number, workloads: readonly string[]): Plan {
+  const random = new Random(seed + 0.9e9)
+  let atMs = 1000
+  const faults = Array.from({ length: 2 + random.below(5) }, (): Fault => {
+    const [kind, durationsMs] = pick(random, OF_COUNCIL)
+    atMs += random.below(pick(random, [20, 2000, 15_000, 15_000]))
+    return { kind, atMs, forMs: pick(random, durationsMs), seed: random.bits() }
+  })
+  const plan: Plan = {
+    ...drawPlan(seed + 0.9e9, workloads),
+    seed,
+    nodes: 2 + random.below(6),
+    hasTinyLimits: false,
+    payloadCopies: undefined,
+    splitBrain: seed % 5 === 0 ? 'allow' : undefined,
+    faults,
+  }
+  if (seed % 3 !== 0) return plan
+  if (seed % 2 === 1) return beginWith(plan, 'partition', PARTITION_MS)
+  return beginWith({ ...plan, nodes: pick(random, [2, 4]) }, 'halves', PARTITION_MS)
 }
 
 function beginWith(plan: Plan, kind: FaultKind, forMs: number): Plan {
@@ -205,6 +254,7 @@ export function calmPlan(seed: number, workloads: readonly string[]): Plan {
     delayMs: 0.5,
     isEncrypted: false,
     hasTinyLimits: false,
+    seeds: drawSeeds(seed),
     workloads,
     faults: [],
   }
@@ -292,6 +342,10 @@ export function drawFailedStart(seed: number, workloads: readonly string[]): Pla
     restMs: START_REST_MS,
     faults: [{ kind: 'start-beside-paused', atMs: OPENING_AT_MS, forMs: 15_000, seed }],
   }
+}
+
+function drawSeeds(seed: number): Plan['seeds'] {
+  return pick(new Random(seed + 0.3e9), ['name', 'fixed'])
 }
 
 /** The conditions of production. They last for the whole storm. */

@@ -5,10 +5,11 @@ import { Random } from 'hearsay/core'
 import { simCluster } from 'hearsay/testing'
 import { Faults } from './faults.ts'
 import { Log } from './log.ts'
-import { isWide, type Plan, pick } from './plan.ts'
+import { isWide, type Plan, pick, WITHOUT_CALLS } from './plan.ts'
 import { firstHostOf, type LoggerOf, optionsOf } from './processes.ts'
 import { WORKLOADS } from './workloads/all.ts'
-import { type Call, NEVER, type Violation, World } from './world.ts'
+import { SETTLED_MS, unaccountedIn } from './workloads/council.ts'
+import { type Call, NEVER, type Violation, votes, World } from './world.ts'
 
 export interface Outcome {
   readonly plan: Plan
@@ -27,10 +28,17 @@ const AGREE_MS = 90_000
 const REST_MS = 40_000
 
 export async function runPlan(plan: Plan, loggerOf?: LoggerOf): Promise<Outcome> {
-  const { nodes, seed, delayMs } = plan
+  const { nodes, seed, delayMs, seeds = 'name', splitBrain } = plan
   const log = new Log(loggerOf)
   const options = (name: string) => optionsOf(plan, name, firstHostOf(plan, name), log.loggerOf)
-  const cluster = await simCluster({ nodes, seed, delayMs, options })
+  const cluster = await simCluster({
+    nodes,
+    seed,
+    delayMs,
+    seeds,
+    options,
+    ...(splitBrain && { splitBrain }),
+  })
   log.nowMs = () => cluster.nowMs
   const world = new World(cluster, plan, log)
   // Each workload has its own random numbers, so leaving one out changes little for the others.
@@ -82,6 +90,7 @@ async function recover(world: World): Promise<void> {
     for (const node of cluster.nodes) node.join(cluster.names).catch(() => {})
     return agree()
   })
+  await settleLosses(world)
   await cluster.run(restMs)
   world.recoveredMs = world.nowMs
   const callers = [...world.callers]
@@ -93,6 +102,19 @@ async function recover(world: World): Promise<void> {
   }
   await cluster.run(restMs / 2)
   if (world.calls.some(isOpen)) await cluster.run(restMs / 2)
+}
+
+/** Waits until the name no longer lists the hosts that are lost for good. With fixed seeds, it removes them as an operator. */
+async function settleLosses(world: World): Promise<void> {
+  const { cluster, plan } = world
+  const hasCalls = plan.workloads.some((name) => !WITHOUT_CALLS.includes(name))
+  const lost = hasCalls ? unaccountedIn(world, NEVER, world.nowMs) : []
+  const [member] = world.active.filter(votes)
+  for (const { name, stopMs } of lost) {
+    if (plan.seeds !== 'fixed') await cluster.run(Math.max(0, stopMs + SETTLED_MS - world.nowMs))
+    else if (member) world.call(member, 'remove', () => member.node.remove(name))
+  }
+  world.settledMs = world.nowMs
 }
 
 /** The seeds of a virtual node are fixed names, and all of them may have left for good. */

@@ -12,6 +12,8 @@ const SETTINGS = [
   'network',
   'payloadCopies',
   'storeKeys',
+  'seeds',
+  'splitBrain',
 ] as const
 
 export async function shrink(failed: Outcome, play = runPlan): Promise<Outcome> {

@@ -131,6 +131,8 @@ export class World {
   readonly splits: Splits
   /** The time that busy processes may add to a bound. */
   readonly slackMs: number
+  /** When the name in `join`, or an operator, had settled the hosts that are lost for good. */
+  settledMs = NEVER
   /** When the cluster had rested after the last fault. */
   recoveredMs = NEVER
   /** The storm had to stand in for service discovery. */

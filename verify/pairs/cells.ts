@@ -25,13 +25,14 @@ const SIZE_STEP = 4
 export const CHANGE_NAMES = Object.keys(CHANGES) as Cell['change'][]
 export const FAULT_NAMES = Object.keys(FAULTS) as Cell['fault'][]
 
-/** Every sweep has these: replaced voters, two broken paths, votes behind a backlog, a tie, and a late copy of a lease. Few other cells meet them. */
+/** Every sweep has these: new seats, two broken paths, votes behind a backlog, a tie, a late copy of a lease, and a leave that one member cannot see. Few other cells meet them. */
 export const HARD_CELLS: readonly Cell[] = [
   { change: 'scale-up', fault: 'block', atMs: 0, size: 3, keys: 200, seed: 1 },
   { change: 'join', fault: 'two-paths', atMs: 0, size: 4, keys: 200, seed: 1 },
   { change: 'leave', fault: 'backlog', atMs: 700, size: 3, keys: 200, seed: 1 },
   { change: 'leave', fault: 'refused-tcp', atMs: 700, size: 3, keys: 25, seed: 1 },
   { change: 'replace-lost', fault: 'block', atMs: 4, size: 3, keys: 50, seed: 3 },
+  { change: 'scale-down', fault: 'one-path', atMs: -1500, size: 3, keys: 40, seed: 1 },
 ]
 
 /** With fewer, a wave would have no free key. */

@@ -1,6 +1,5 @@
 // The faults that meet a change. Each strikes one process, or its paths to one or two peers.
 
-import { BLOCK_SHARE } from '../support/splits.ts'
 import { type Fleet, NEVER, type Process } from './fleet.ts'
 
 export interface Strike {
@@ -35,7 +34,7 @@ const lasting = (leaseMs: number) => Math.max(leaseMs + 8000, 25_000)
 
 export const FAULTS = {
   block: { harm: 'paused', forMs: () => 2500, apply: block },
-  'half-lease-block': { harm: 'paused', forMs: (leaseMs) => leaseMs * BLOCK_SHARE, apply: block },
+  'half-lease-block': { harm: 'paused', forMs: (leaseMs) => leaseMs / 2, apply: block },
   'long-block': { harm: 'absent', forMs: (leaseMs) => leaseMs + 2000, apply: block },
   busy: { harm: 'slow', forMs: () => 6000, apply: (strike) => slowDown(strike, BUSY_TURN_MS) },
   backlog: { harm: 'slow', forMs: lasting, peers: 1, apply: flood },

@@ -2,11 +2,13 @@
 
 import type { Logger, Node } from 'hearsay'
 import { type SimCluster, simCluster } from 'hearsay/testing'
-import { Splits } from '../support/splits.ts'
 
 export const NEVER = Number.POSITIVE_INFINITY
 /** The virtual time of the change. Before it, the cluster settles and takes its first keys. A change that follows a loss comes later. */
 export const CHANGE_MS = 10_000
+
+/** The time from the loss of a host to its removal. The other faults of a cell are over by then. */
+export const REMOVAL_MS = 80_000
 
 /** The times of things that have not happened are Infinity. */
 export interface Process {
@@ -19,8 +21,8 @@ export interface Process {
   stopMs: number
   exitMs: number
   hasCrashed: boolean
-  /** When it has declared each other member failed. */
-  readonly verdictMsByName: Map<string, number>
+  /** Its host has gone with it. */
+  isLost: boolean
   blockedUntilMs: number
   blockedForMs: number
 }
@@ -30,28 +32,34 @@ export interface Note {
   readonly text: string
 }
 
+interface Shape {
+  readonly nodes: number
+  readonly seed: number
+  readonly seeds: 'name' | 'fixed'
+}
+
 export class Fleet {
   readonly cluster: SimCluster
-  readonly splits: Splits
+  readonly seeds: Shape['seeds']
   readonly all: Process[] = []
   readonly notes: Note[] = []
   onStart = (_process: Process) => {}
 
   /** `log` receives all log lines of the nodes. */
-  static async form(nodes: number, seed: number, log?: (note: Note) => void): Promise<Fleet> {
+  static async form(shape: Shape, log?: (note: Note) => void): Promise<Fleet> {
     let cluster: SimCluster | undefined
     const loggerOf = (name: string): Logger => {
       const write = (_fields: object, text: string) =>
         log?.({ atMs: cluster?.nowMs ?? 0, text: `${name} logs: ${text}` })
       return { trace() {}, debug: write, info: write, warn: write, error: write }
     }
-    cluster = await simCluster({ nodes, seed, options: (name) => ({ logger: loggerOf(name) }) })
-    return new Fleet(cluster)
+    cluster = await simCluster({ ...shape, options: (name) => ({ logger: loggerOf(name) }) })
+    return new Fleet(cluster, shape.seeds)
   }
 
-  constructor(cluster: SimCluster) {
+  constructor(cluster: SimCluster, seeds: Shape['seeds']) {
+    this.seeds = seeds
     this.cluster = cluster
-    this.splits = new Splits(cluster)
     for (const node of cluster.nodes) this.#add(node, false)
   }
 
@@ -103,8 +111,18 @@ export class Fleet {
     process.stopMs = Math.min(process.stopMs, this.nowMs)
     process.exitMs = this.nowMs
     process.hasCrashed = true
+    process.isLost = how === 'crash'
+    if (process.isLost && this.seeds === 'fixed')
+      this.cluster.after(REMOVAL_MS, () => this.#remove(process))
     this.cluster[how](process.node.name)
     this.note(`${process.id} ${how === 'kill' ? 'is killed' : 'is lost with its host'}`)
+  }
+
+  /** With fixed seeds, only an operator can tell the members that a host is lost for good. */
+  #remove({ id, node }: Process): void {
+    const asked = this.running.find((one) => one.readyMs < NEVER && !this.isBlocked(one))
+    this.note(`the operator removes ${id} at ${asked?.id}`)
+    asked?.node.remove(node.name).catch((error) => this.note(`${asked.id}: ${error}`))
   }
 
   block(process: Process, forMs: number): void {
@@ -130,20 +148,17 @@ export class Fleet {
   #add(node: Node, isNew: boolean): Process {
     const id = this.all.some((one) => one.id === node.name) ? `${node.name}'` : node.name
     const times = { readyMs: NEVER, stopMs: NEVER, exitMs: NEVER, blockedUntilMs: 0 }
-    const verdictMsByName = new Map<string, number>()
     const process = {
       id,
       node,
       isNew,
       hasCrashed: false,
-      verdictMsByName,
+      isLost: false,
       blockedForMs: 0,
       ...times,
     }
     this.all.push(process)
-    this.splits.watch(node, () => process.exitMs === NEVER)
     node.on('member-failed', ({ member }) => {
-      verdictMsByName.set(member.name, this.nowMs)
       this.note(`${id} declares ${member.name} failed`)
     })
     void this.#awaitReady(process)

@@ -1,16 +1,16 @@
 // Judges the calls of a cell: one run for each key, and progress wherever that is safe.
 //
-// Two runs need a split that the members have shown, a holder that blocked for over half of its lease, or a crash
-// that took the run or every copy. The guarantees name one more case that cells meet: every copy is cut off after a change.
+// Nothing excuses two runs at one time. A finished job may run again only if its end could not reach a quorum of the
+// seats before its lease or its process ended, or if crashes took every copy.
 
-import { BLOCK_SHARE } from '../support/splits.ts'
 import type { Fault, Strike } from './faults.ts'
-import { type Fleet, NEVER, type Process, timeOf } from './fleet.ts'
+import { type Fleet, NEVER, type Process, REMOVAL_MS, timeOf } from './fleet.ts'
 import type { Call, Haste, Key } from './keys.ts'
 
 export const RULES = {
   overlap: 'two runs of a key at one time',
   repeat: 'a finished job ran again',
+  token: 'a grant had no higher token than the one before',
   lost: 'a holder lost a key that it could have kept',
   late: 'a free key came late to a member that could go on',
   tie: 'neither side of a tie went on',
@@ -45,8 +45,9 @@ const RECORD_MS = 1000
 const RETRY_MS = 11_500
 /** Members know of a lost host within this time, if it leaves them in a tie. */
 const VERDICT_MS = 15_000
-/** For this time, calls wait for a cut-off member that may have the only copy of their key. */
-const HAND_OVER_MS = 30_000
+/** A name in `join` settles the loss of half of the seats within this time. */
+const DELISTING_MS = 120_000
+const SEATS_MAX = 5
 
 export class Judge {
   readonly findings: Finding[] = []
@@ -66,6 +67,7 @@ export class Judge {
       for (const rival of rivals) this.#checkExcluded(key, run, rival)
       this.#checkKept(key, run)
     }
+    this.#checkTokens(key, runs)
     for (const call of key.calls) {
       if (call.haste === undefined) this.#checkSettled(key, call)
       else this.#checkLimit(key, call, call.haste)
@@ -79,49 +81,52 @@ export class Judge {
   #checkExcluded(key: Key, run: Call, rival: Call): void {
     const endMs = Math.min(run.endedMs, run.by.exitMs)
     const isFinished = key.kind === 'job' && run.abortedMs === NEVER && run.endedMs <= endMs
-    const overlaps = rival.beganMs < endMs
+    const overlaps = rival.beganMs < Math.min(endMs, this.#staleMs(run))
     const rule = overlaps || !isFinished || rival.settledMs < endMs ? 'overlap' : 'repeat'
     if (rule === 'overlap' && rival.atMs >= endMs) return
     const isSecond = overlaps || (isFinished && rival.beganMs < NEVER)
-    const excuse = this.#excuseOf(run, rival, rule)
+    const excuse = rule === 'repeat' ? this.#excuseOf(run, rival) : undefined
     if (excuse !== undefined) return isSecond ? this.#count(`excused: ${excuse}`) : undefined
     const what = `${run.by.id} runs from ${timeOf(run.beganMs)} to ${timeOf(endMs)}, and ${rival.by.id} begins at ${timeOf(rival.beganMs)}`
     this.#expect(rule, key, !isSecond, what)
   }
 
-  #excuseOf({ by, atMs, beganMs, endedMs }: Call, rival: Call, rule: Rule): string | undefined {
-    const { fleet, leaseMs, strike } = this.#scene
-    const toMs = Math.min(rival.beganMs, rival.settledMs)
-    const split = fleet.splits.within(Math.min(atMs, rival.atMs), toMs)
-    if (split !== undefined) return split.cause
+  /** A process that is blocked beyond its lease learns of the abort only when it wakes. Its token protects that time. */
+  #staleMs({ by, abortedMs }: Call): number {
     const blockMs = by.blockedUntilMs - by.blockedForMs
-    const wasHolding = blockMs >= beganMs && blockMs <= endedMs + RECORD_MS
-    if (wasHolding && Math.min(by.blockedForMs, toMs - blockMs) > leaseMs * BLOCK_SHARE)
-      return 'a long block of the holder'
-    if (rule === 'overlap') return undefined
-    const mayBeUnsent =
-      endedMs + RECORD_MS > Math.min(by.exitMs, this.#isStruck(by) ? strike.fromMs : NEVER)
-    if (by.hasCrashed && by.exitMs <= toMs && mayBeUnsent) return 'a crash of the holder'
-    const isApart = (by === strike.victim) !== (rival.by === strike.victim) && toMs < this.#overMs
-    if (
-      isApart &&
-      fleet.running.length === 2 &&
-      toMs >= (this.#cutOffAtLeaveMs ?? NEVER) + HAND_OVER_MS
-    )
-      return 'the only copy was cut off for 30 s after a change'
+    const wokeAborted = abortedMs >= by.blockedUntilMs && abortedMs <= by.blockedUntilMs + LIMIT_MS
+    return wokeAborted ? blockMs + this.#scene.leaseMs / 2 : NEVER
+  }
+
+  #excuseOf({ by, beganMs, endedMs }: Call, rival: Call): string | undefined {
+    const { fleet, harm, leaseMs, strike } = this.#scene
+    const toMs = Math.min(rival.beganMs, rival.settledMs)
+    const mayBeUnsent = !this.#canGoOn(by, endedMs, endedMs + RECORD_MS)
+    if (by.hasCrashed && by.exitMs <= toMs && (mayBeUnsent || endedMs + RECORD_MS > by.exitMs))
+      return 'a crash of the holder'
+    const freeMs = Math.min(by.exitMs, Math.max(beganMs, strike.fromMs - leaseMs / 3) + leaseMs)
+    if (mayBeUnsent && harm !== 'paused' && freeMs <= Math.min(toMs, this.#overMs))
+      return 'the holder had no quorum until its lease ended'
     return fleet.isWipedOut && by.stopMs <= toMs ? 'a crash of every copy' : undefined
+  }
+
+  #checkTokens(key: Key, runs: readonly Call[]): void {
+    const grants = runs.filter(({ token }) => token !== undefined)
+    for (const [at, { by, beganMs, token = 0 }] of grants.slice(1).entries()) {
+      const before = grants[at]?.token ?? 0
+      const what = `${by.id} gets ${token} at ${timeOf(beganMs)}, after ${before}`
+      this.#expect('token', key, token > before, what)
+    }
   }
 
   // ---- progress -------------------------------------------------------------------------
 
-  #checkKept(key: Key, { by, atMs, beganMs, abortedMs, endedMs }: Call): void {
+  #checkKept(key: Key, { by, beganMs, abortedMs, endedMs }: Call): void {
     const { fleet, harm } = this.#scene
-    if (endedMs >= by.stopMs || fleet.splits.within(atMs, endedMs) !== undefined) return
-    // A pause excuses nothing, but a host that was lost before it may have been half of the voters.
-    const endsInLoss = fleet.all.some(
-      (one) => this.#wasLostEarlier(one) && endedMs < one.exitMs + VERDICT_MS,
-    )
-    if ((harm !== 'paused' || endsInLoss) && !this.#canGoOn(by, beganMs, endedMs)) return
+    if (endedMs >= by.stopMs) return
+    // A pause excuses nothing, but a lost host may have been half of the seats.
+    const isPause = harm === 'paused' && !fleet.all.some(({ isLost }) => isLost)
+    if (!isPause && !this.#canGoOn(by, beganMs, endedMs)) return
     this.#expect('lost', key, abortedMs === NEVER, `${by.id} loses it at ${timeOf(abortedMs)}`)
   }
 
@@ -136,7 +141,7 @@ export class Judge {
     const fromMs = Math.max(atMs, by.readyMs)
     const canGoOn = this.#canGoOn(by, atMs, fromMs + GRANT_MS)
     if (!canGoOn && call.error !== undefined) return
-    const dueMs = Math.max(fromMs, canGoOn ? this.#handedOverMs(by) : this.#overMs) + GRANT_MS
+    const dueMs = Math.max(fromMs, canGoOn ? 0 : this.#overMs) + GRANT_MS
     if (by.stopMs <= dueMs) return
     const what = `${by.id} asks at ${timeOf(atMs)}, and ${outcomeOf(call)}; it was due at ${timeOf(dueMs)}`
     this.#expect('late', key, beganMs <= dueMs, what)
@@ -152,9 +157,8 @@ export class Judge {
       fleet.running.length === 2 && fleet.running.every((one) => calls.some(({ by }) => by === one))
     const isDuring = fromMs >= strike.fromMs && fromMs + TIE_MS <= strike.fromMs + strike.forMs
     if (key.use !== 'contended' || !isCut || !areBoth || !isDuring) return
-    const holds = calls.some(
-      ({ by, beganMs }) => beganMs <= Math.max(fromMs + TIE_MS, this.#handedOverMs(by) + GRANT_MS),
-    )
+    if (this.#lostInTie.length > 0) return
+    const holds = calls.some(({ beganMs }) => beganMs <= fromMs + TIE_MS)
     const outcomes = calls.map((call) => `${call.by.id} ${outcomeOf(call)}`).join(', and ')
     this.#expect('tie', key, holds, `both ask by ${timeOf(fromMs)}; ${outcomes}`)
   }
@@ -195,6 +199,7 @@ export class Judge {
     const crashes = fleet.all.filter(
       ({ hasCrashed, exitMs }) => hasCrashed && exitMs <= toMs && exitMs + VERDICT_MS > fromMs,
     )
+    if (this.#lostInTie.some(({ exitMs }) => exitMs <= toMs) && fromMs < this.#overMs) return false
     const isMet = harm !== 'slow' && toMs >= strike.fromMs && fromMs < this.#overMs
     const isVictim = process.node.name === strike.name
     if (isMet && isVictim && harm !== 'detour') return false
@@ -206,51 +211,21 @@ export class Judge {
     return [earlier, staying].every((all) => {
       const members = all.filter((one) => crashes.includes(one) || !this.#wasLostEarlier(one))
       const names = [...new Set(members.map(({ node }) => node.name))]
-      return 2 * names.filter((name) => silent.has(name)).length < names.length
+      return 2 * names.filter((name) => silent.has(name)).length < Math.min(SEATS_MAX, names.length)
     })
   }
 
-  /** The members from before the change. */
-  get #earlier(): Process[] {
-    return this.#scene.fleet.all.filter((one) => !one.isNew && !this.#wasLostEarlier(one))
+  /** The hosts whose loss may have taken half of the seats, also together with leaves that no quorum could consent to. */
+  get #lostInTie(): readonly Process[] {
+    const { all } = this.#scene.fleet
+    const earlier = all.filter(({ isNew }) => !isNew)
+    const staying = all.filter(({ stopMs, isLost }) => stopMs === NEVER || isLost)
+    return Math.min(earlier.length, staying.length) > 2 ? [] : all.filter(({ isLost }) => isLost)
   }
 
   /** Whether the members knew of its failure before the fault began. */
   #wasLostEarlier({ exitMs }: Process): boolean {
     return exitMs + VERDICT_MS < this.#scene.strike.fromMs
-  }
-
-  /** The earlier members that have exited since the fault began. */
-  get #gone(): Process[] {
-    const { fromMs } = this.#scene.strike
-    return this.#earlier.filter(({ exitMs }) => exitMs < NEVER && exitMs >= fromMs)
-  }
-
-  /** When half of the earlier members or more began to leave, if a member was cut off before they had gone. */
-  get #cutOffAtLeaveMs(): number | undefined {
-    const gone = this.#gone
-    if (this.#scene.harm !== 'cut off' || 2 * gone.length < this.#earlier.length) return undefined
-    return Math.max(...gone.map(({ stopMs }) => stopMs))
-  }
-
-  /** Until then, a caller may wait for a silent member, because at most half of the earlier members remain beside it. */
-  #handedOverMs(by: Process): number {
-    const { fleet, harm, strike } = this.#scene
-    const { victim, peers } = strike
-    if (harm !== 'cut off' && !victim.hasCrashed && !(harm === 'detour' && this.#isStruck(by)))
-      return 0
-    const silent = by === victim ? peers : [victim]
-    const gone = this.#gone
-    const remaining = this.#earlier.filter((one) => !gone.includes(one) && !silent.includes(one))
-    if (gone.length === 0 || 2 * remaining.length > this.#earlier.length) return 0
-    const leftMs = Math.max(...gone.map(({ stopMs }) => stopMs))
-    // A fault that names no peers cuts its victim off from all others.
-    const awaited = silent.length > 0 ? silent : fleet.running.filter((one) => one !== by)
-    const failedMs = Math.max(
-      ...awaited.map(({ node }) => by.verdictMsByName.get(node.name) ?? NEVER),
-    )
-    // A leave takes up to `GRANT_MS`.
-    return Math.min(leftMs + GRANT_MS + HAND_OVER_MS, failedMs, this.#overMs)
   }
 
   /** When the effects of the fault must have ended. */
@@ -259,12 +234,10 @@ export class Judge {
     const crashesMs = fleet.all.flatMap(({ hasCrashed, exitMs }) =>
       hasCrashed ? exitMs + VERDICT_MS : [],
     )
-    return Math.max(strike.fromMs + strike.forMs + Math.min(strike.forMs, RETRY_MS), ...crashesMs)
-  }
-
-  #isStruck(process: Process): boolean {
-    const { victim, peers } = this.#scene.strike
-    return process === victim || peers.includes(process)
+    const settlesMs = fleet.seeds === 'name' ? DELISTING_MS : REMOVAL_MS
+    const lossesMs = this.#lostInTie.map(({ exitMs }) => exitMs + settlesMs)
+    const faultMs = strike.fromMs + strike.forMs + Math.min(strike.forMs, RETRY_MS)
+    return Math.max(faultMs, ...crashesMs, ...lossesMs)
   }
 
   #expect(rule: Rule, { name }: Key, holds: boolean, what: string): void {

@@ -20,6 +20,8 @@ export interface Call {
   readonly by: Process
   readonly atMs: number
   beganMs: number
+  /** Undefined unless its run began with a lease that was still valid. */
+  token?: number
   abortedMs: number
   endedMs: number
   settledMs: number
@@ -61,7 +63,6 @@ export class Keys {
     this.#count = count
     this.#fleet = fleet
     this.#random = random
-    // A job with an explicit lease follows other rules than one without.
     this.#leaseMs = leaseMs === DEFAULT_LEASE_MS ? undefined : leaseMs
   }
 
@@ -160,7 +161,7 @@ export class Keys {
     const times = { beganMs: NEVER, abortedMs: NEVER, endedMs: NEVER, settledMs: NEVER }
     const call: Call = { by, atMs: fleet.nowMs, haste, ...times }
     calls.push(call)
-    const run: Run = ({ signal }) => this.#run(call, signal, work)
+    const run: Run = (grant) => this.#run(call, grant, work)
     const leaseMs = use === 'orphan' ? DEFAULT_LEASE_MS : this.#leaseMs
     const options = { leaseMs, ...this.#limitsOf(call) }
     const ttlMs = use === 'held' && calls.length === 1 ? FIRST_TTL_MS : TTL_MS
@@ -183,9 +184,10 @@ export class Keys {
     return { timeoutMs: TIMEOUT_MS, signal: stop.signal }
   }
 
-  async #run(call: Call, signal: AbortSignal, work?: Work): Promise<void> {
+  async #run(call: Call, { signal, token }: OnceRun, work?: Work): Promise<void> {
     const fleet = this.#fleet
     call.beganMs = fleet.nowMs
+    if (!signal.aborted) call.token = token
     if (work !== undefined && !signal.aborted) {
       await new Promise((resolve) => {
         signal.addEventListener('abort', resolve)

@@ -26,8 +26,8 @@ const FIRST_KEYS_MS = 4000
 const WAVES_MS = [10, 1100, 2100, 4500]
 /** The first runs outlast the fault and the change by this time, and by a lease from the begin of the fault. */
 const OUTLAST_MS = 2000
-/** After the fault, members meet again and the leases of lost holders end within this time. */
-const SETTLE_MS = 90_000
+/** After the fault, members meet again and the loss of a host is settled within this time. */
+const SETTLE_MS = 150_000
 /** A host is lost after the first renewals of its keys. Its replacement starts just before the first of these leases ends. */
 const LOSS_MS = 17_000
 const REPLACEMENT_MS = FIRST_KEYS_MS + DEFAULT_LEASE_MS * (4 / 3) - 300
@@ -36,7 +36,11 @@ export async function play(cell: Cell, log?: (note: Note) => void): Promise<Hist
   const random = new Random(
     [...nameOf(cell)].reduce((sum, one) => (sum * 31 + one.charCodeAt(0)) >>> 0, 0),
   )
-  const fleet = await Fleet.form(cell.size, random.bits(), log)
+  const seed = random.bits()
+  const fleet = await Fleet.form(
+    { nodes: cell.size, seed, seeds: seed % 2 === 0 ? 'name' : 'fixed' },
+    log,
+  )
   await using cluster = fleet.cluster
   const change: Change = CHANGES[cell.change]
   const { harm, forMs }: Fault = FAULTS[cell.fault]
@@ -65,7 +69,7 @@ export async function play(cell: Cell, log?: (note: Note) => void): Promise<Hist
   }
 
   await cluster.run(FIRST_KEYS_MS - fleet.nowMs)
-  fleet.note(`${cell.size} members take keys, with leases of ${leaseMs} ms`)
+  fleet.note(`${cell.size} members take keys, with leases of ${leaseMs} ms; seeds: ${fleet.seeds}`)
   void at(0).then(() => change.apply(fleet, leavers))
   for (const lost of change.followsLoss ? leavers : []) {
     keys.takeOrphans(lost)

@@ -1,14 +1,11 @@
-// Records when a virtual cluster was split in the eyes of its members, which is the first excuse for two
-// runs of a key. It follows their events and tables, so a fault alone never counts as a split.
+// Records when a virtual cluster was split in the eyes of its members. It follows their events and tables, so a fault
+// alone never counts as a split.
 //
 // A split begins when a member declares a running one failed, or when ready processes form two groups that
 // have not met. It ends when all members hold that one alive again, or when the groups meet.
 
 import type { Member, Node } from 'hearsay'
 import type { SimCluster } from 'hearsay/testing'
-
-/** The second excuse is a holder that has blocked for more than this share of its lease. */
-export const BLOCK_SHARE = 0.5
 
 const NEVER = Number.POSITIVE_INFINITY
 const LOOK_EVERY_MS = 100
@@ -60,9 +57,9 @@ export class Splits {
     this.#meet(one, node.members({ status: 'alive' }))
   }
 
-  /** The first split that overlaps this period. */
-  within(fromMs: number, toMs: number): Split | undefined {
-    return this.all.find((split) => split.fromMs <= toMs && split.toMs >= fromMs)
+  /** The splits that overlap this period. */
+  allWithin(fromMs: number, toMs: number): readonly Split[] {
+    return this.all.filter((split) => split.fromMs <= toMs && split.toMs >= fromMs)
   }
 
   get #ready(): readonly Watched[] {

@@ -1,6 +1,7 @@
 // The workloads by name. Append new ones: the place of a row decides its random numbers.
 
 import {
+  drawCouncilPlan,
   drawDeployment,
   drawFailedStart,
   drawFlood,
@@ -80,12 +81,17 @@ const GROUPS = {
   all: [drawSmallPlan, USUAL],
   messages: [drawSmallPlan, USUAL.filter((name) => ![...OF_JOBS, 'presence'].includes(name))],
   jobs: [drawSmallPlan, [...OF_JOBS, 'paths']],
+  council: [drawCouncilPlan, ['jobs', 'singletons', 'locks', 'quorums', 'handles']],
   large: [drawLargePlan, WITHOUT_CALLS],
   wide: [drawWidePlan, USUAL],
   flood: [drawFlood, ['members', 'relays']],
   slow: [drawSlowPlan, ['warnings']],
   'slow-member': [drawSlowMember, ['slow-member']],
   histories: [drawHistoryPlan, ['histories']],
+  'mixed histories': [
+    drawHistoryPlan,
+    ['histories', 'jobs', 'singletons', 'locks', 'channels', 'limits'],
+  ],
   deployments: [drawDeployment, [...OF_DEPLOYMENTS, 'jobs', 'singletons']],
   'slow-start': [drawSlowStart, ['starts']],
   'failed-start': [drawFailedStart, ['starts']],
@@ -96,14 +102,15 @@ type Group = keyof typeof GROUPS
 /** The length is prime to 10, since the last digit of a seed decides its network. */
 const IN_TURN: readonly Group[] = ['all', 'messages', 'all', 'jobs', 'all', 'messages', 'jobs']
 
-/** Each seed is played with one group on a small cluster, on a larger one or with deployments, and with scheduled jobs. */
+/** Each seed is played with one group on a small cluster, on a larger one or with deployments, with changes of the council, and with scheduled jobs. */
 export function groupsOf(seed: number): readonly Group[] {
   const first = IN_TURN[seed % IN_TURN.length] ?? 'all'
   const second = seed % 3 === 0 ? 'deployments' : seed % 13 === 0 ? 'wide' : 'large'
   const rare = seed % 40 === 20 ? 'flood' : seed % 10 === 5 ? 'slow' : undefined
   const beside = seed % 8 === 1 ? 'slow-member' : undefined
   const start = seed % 4 === 0 ? 'slow-start' : seed % 4 === 2 ? 'failed-start' : undefined
-  return ([first, second, rare, beside, start, 'histories'] as const).filter(
+  const history = Math.floor(seed / 2) % 2 === 0 ? 'histories' : 'mixed histories'
+  return ([first, second, rare, beside, start, 'council', history] as const).filter(
     (group) => group !== undefined,
   )
 }

@@ -4,6 +4,7 @@
 import { pick } from '../plan.ts'
 import { type MakeWorkload, NEVER, type Run, type World } from '../world.ts'
 import { isCalm } from './conditions.ts'
+import { hasCouncil } from './council.ts'
 import { Executions } from './executions.ts'
 import { type LockCall, LockCalls } from './lock-calls.ts'
 
@@ -52,6 +53,7 @@ function checkTries(world: World, round: readonly LockCall[]): void {
   const untilMs = Math.max(...round.map(({ call }) => call.settledMs))
   const hasStop = round.some(({ call }) => call.run.stopMs <= untilMs)
   if (hasStop || !isCalm(world, first.call.atMs, untilMs)) return
+  if (!hasCouncil(world, first.call.atMs, untilMs)) return
   const hasWinner = round.some(({ beganMs }) => beganMs < NEVER)
   const text = `and ${round.length - 1} other tries all fail: ${first.call.error?.message}`
   world.checkThat('one try wins', 'delivery', first.call, hasWinner, text)

@@ -1,12 +1,21 @@
-// Records the executions of one job, singleton or lock, and checks that they do not overlap.
+// Records the executions of one job, singleton or lock, and checks that they do not overlap, and that their tokens grow.
 
-import { NEVER, type Run, type World } from '../world.ts'
-import { type Hold, mustExclude, type Quorum } from './conditions.ts'
+import type { OnceRun } from 'hearsay'
+import { NEVER, type Run, votes, type World } from '../world.ts'
+import {
+  type Hold,
+  hasCouncil,
+  minimumOf,
+  mustBeOutgrown,
+  mustExclude,
+  type Quorum,
+} from './council.ts'
 
 const DEFAULT_LEASE_MS = 30_000
 
 interface Execution extends Hold {
   readonly signal: AbortSignal
+  readonly token: number
   untilMs: number
   isFinished: boolean
 }
@@ -39,14 +48,16 @@ export class Executions {
   /** Works for this time, or until the signal aborts. */
   async execute(
     run: Run,
-    signal: AbortSignal,
+    { signal, token }: OnceRun,
     workMs: number,
     habit?: 'throws' | 'ignores its signal',
   ): Promise<void> {
     const world = this.#world
-    for (const other of this.running)
+    for (const other of signal.aborted ? [] : this.running)
       this.checkExcluded(other, `runs on ${run.id} beside ${other.run.id}`)
-    const execution = { run, signal, fromMs: world.nowMs, untilMs: NEVER, isFinished: false }
+    const execution = { run, signal, token, fromMs: world.nowMs, untilMs: NEVER, isFinished: false }
+    // A process that was paused may begin a run whose lease has ended.
+    if (!signal.aborted) this.#checkToken(execution)
     this.all.push(execution)
     await new Promise((resolve) => {
       if (habit === 'ignores its signal') void run.node.closed.then(resolve)
@@ -64,31 +75,41 @@ export class Executions {
   /** Reports a second run, unless the guarantees allow it. */
   checkExcluded(hold: Hold, text: string): void {
     const world = this.#world
-    if (mustExclude(world, this, hold)) {
+    if (mustExclude(world, this.quorum, hold)) {
       const what = `${this.key}, taken at ${Math.round(hold.fromMs)} ms, ${text} at ${Math.round(world.nowMs)} ms`
       world.violations.push({ rule: 'duplicates', what })
-    } else
-      world.count(
-        `allowed second run, quorum: ${typeof this.quorum === 'number' ? 'fixed' : (this.quorum ?? 'none')}`,
-      )
+    } else world.count(`allowed second run, splitBrain: ${world.plan.splitBrain ?? 'default'}`)
   }
 
-  /** Whether enough voters ran throughout this period, even if all earlier ones still count. */
-  hadQuorum(fromMs: number, toMs: number): boolean {
-    const { quorum = 1 } = this
-    const voters = this.#world.runs.filter(
-      ({ role, startMs }) => role !== 'worker' && startMs < toMs,
+  #checkToken({ run, token, fromMs }: Execution): void {
+    const world = this.#world
+    const earlier = this.all.findLast((one) => one.token >= token) ?? this.all.at(-1)
+    if (earlier === undefined || !mustBeOutgrown(world, this.quorum, earlier)) return
+    const isSkewed = earlier.run.clockOffsetMs > run.clockOffsetMs
+    world.checkThat(
+      isSkewed ? 'token grows against the clock' : 'token grows',
+      'order',
+      { what: `${this.key} on ${run.id}`, atMs: fromMs },
+      earlier.token < token,
+      `has the token ${token} after ${earlier.token} of ${earlier.run.id} at ${Math.round(earlier.fromMs)} ms`,
     )
-    const steady = voters.filter(({ readyMs, stopMs }) => readyMs < fromMs && stopMs > toMs)
-    return steady.length >= (quorum === 'majority' ? Math.floor(voters.length / 2) + 1 : quorum)
   }
 
-  /** Whether enough members are left for the quorum, even if all killed ones still count. */
+  /** Whether the council could decide throughout this period, with enough voters even if all earlier ones still count. */
+  hadQuorum(fromMs: number, toMs: number): boolean {
+    const world = this.#world
+    const voters = world.runs.filter((run) => votes(run) && run.startMs < toMs)
+    const steady = voters.filter(({ readyMs, stopMs }) => readyMs < fromMs && stopMs > toMs)
+    return (
+      steady.length >= minimumOf(world, this.quorum, voters.length) &&
+      hasCouncil(world, fromMs, toMs)
+    )
+  }
+
+  /** Whether enough members are left for the option `quorum`, even if all killed ones still count. */
   get hasQuorum(): boolean {
-    const isVoter = ({ role }: Run) => role !== 'worker'
-    const active = this.#world.active.filter(isVoter)
-    const runs = this.#world.runs.filter(isVoter)
-    if (this.quorum !== 'majority') return active.length >= (this.quorum ?? 1)
-    return 2 * active.length > new Set(runs.map(({ name }) => name)).size
+    const { active, runs } = this.#world
+    const names = new Set(runs.filter(votes).map(({ name }) => name))
+    return active.filter(votes).length >= minimumOf(this.#world, this.quorum, names.size)
   }
 }

@@ -41,8 +41,8 @@ export const handlers: MakeWorkload = (world, random) => {
   const account = new Executions(world, 'account', undefined)
 
   function lockAccount(run: Run): Promise<void> {
-    return run.node.lock(account.key, ({ signal }) =>
-      account.execute(run, signal, 20, 'ignores its signal'),
+    return run.node.lock(account.key, (grant) =>
+      account.execute(run, grant, 20, 'ignores its signal'),
     )
   }
 

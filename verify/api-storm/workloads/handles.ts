@@ -5,6 +5,7 @@ import type { LockHandle } from 'hearsay'
 import { pick } from '../plan.ts'
 import { type Call, type MakeWorkload, NEVER, type Run, type World } from '../world.ts'
 import { isCalm, stopsIn } from './conditions.ts'
+import { hasCouncil } from './council.ts'
 import { Executions } from './executions.ts'
 
 const TTL_MS = 400
@@ -20,7 +21,7 @@ export const handles: MakeWorkload = (world, random) => {
 
   async function use(run: Run, lock: LockHandle, habit: Habit): Promise<void> {
     const expiry = { run, atMs: world.nowMs + TTL_MS, endedMs: NEVER }
-    const holding = holds.execute(run, lock.signal, habit === 'releases' ? 100 : NEVER)
+    const holding = holds.execute(run, lock, habit === 'releases' ? 100 : NEVER)
     if (habit === 'releases') return await holding.then(lock.release)
     expiries.push(expiry)
     if (habit === 'extends') {
@@ -40,7 +41,7 @@ export const handles: MakeWorkload = (world, random) => {
 
   async function take(run: Run, habit: Habit): Promise<void> {
     if (habit !== 'section') void use(run, await run.node.acquire(holds.key, OPTIONS), habit)
-    else await run.node.lock(holds.key, ({ signal }) => holds.execute(run, signal, 20), OPTIONS)
+    else await run.node.lock(holds.key, (grant) => holds.execute(run, grant, 20), OPTIONS)
   }
 
   return {
@@ -66,6 +67,7 @@ export const handles: MakeWorkload = (world, random) => {
 function checkAnswer(world: World, holds: Executions, call: Call<string | undefined>): void {
   const { atMs, error, run, settledMs, value } = call
   if (run.readyMs > atMs || run.stopMs <= settledMs || !isCalm(world, atMs, settledMs)) return
+  if (!hasCouncil(world, atMs, settledMs)) return
   // A slow member is named on the word of the voters, from its request for the lock until its release has arrived.
   const marginMs = world.slackMs + 10 * world.plan.delayMs
   const [fromMs, toMs] = [atMs - marginMs, settledMs + marginMs]

@@ -1,16 +1,16 @@
 // Checks the rows of `once` and `claim`. Several members ask for each new key, and others ask for it later.
 
 import { pick } from '../plan.ts'
-import { type Call, type MakeWorkload, NEVER, type Run, type World } from '../world.ts'
+import { type Call, type MakeWorkload, NEVER, type Run, votes, type World } from '../world.ts'
+import { isConnected, RECORD_MS, stopsIn } from './conditions.ts'
 import {
   type Hold,
-  isConnected,
+  hasCouncil,
   mustExclude,
   quorumsOf,
-  RECORD_MS,
-  stopsIn,
-  type Terms,
-} from './conditions.ts'
+  seatsMinAt,
+  unaccountedIn,
+} from './council.ts'
 import { Executions } from './executions.ts'
 
 const TTL_MS = 3_600_000
@@ -34,7 +34,7 @@ export const jobs: MakeWorkload = (world, random) => {
   const ask = (job: Job, run: Run) => {
     const wait = random.chance(0.2)
     const hold = job.executions.all[0] ?? job.done
-    if (hold !== undefined && mustExclude(world, job.executions, hold))
+    if (hold !== undefined && mustExclude(world, job.executions.quorum, hold))
       world.judge('job does not run again')
     job.calls.push(
       job.workMs === undefined
@@ -88,12 +88,12 @@ async function once(world: World, job: Job, run: Run, wait: boolean): Promise<vo
   const { all, key, quorum } = executions
   const { ran, by } = await run.node.once(
     key,
-    ({ signal }) => {
+    (grant) => {
       job.done = all.findLast((one) => one.isFinished && mustBeRecorded(world, executions, one))
       checkNotDone(job, run)
       return executions.execute(
         run,
-        signal,
+        grant,
         workMs,
         job.throwsAtFirst && all.length === 0 ? 'throws' : undefined,
       )
@@ -109,23 +109,26 @@ async function once(world: World, job: Job, run: Run, wait: boolean): Promise<vo
   })
 }
 
-/** A crash takes a finished run whose end has not reached the voters. With a quorum, an outage may too. */
-function mustBeRecorded(world: World, { quorum, leaseMs }: Terms, hold: Hold): boolean {
-  const { run, untilMs } = hold
+/** The end of a run must reach a quorum of the seats before its process or its lease ends. */
+function mustBeRecorded(world: World, { leaseMs }: Executions, hold: Hold): boolean {
+  const { run, fromMs, untilMs } = hold
   const recordedMs = untilMs + RECORD_MS
-  if (isConnected(world, untilMs, recordedMs)) return !run.isKilled || run.stopMs >= recordedMs
-  return quorum === undefined && !run.isKilled && !isEndUnsent(world, hold, leaseMs)
-}
-
-/** Whether the process had no TCP to any other member from the end of its job until its lease ended, or it exited. */
-function isEndUnsent(world: World, { run, fromMs, untilMs }: Hold, leaseMs: number): boolean {
-  return world.outagesIn(untilMs, untilMs).some((outage) => {
-    if (outage.kind !== 'tcp' && outage.kind !== 'no-tcp') return false
-    const renewedMs = Math.max(fromMs, outage.fromMs - leaseMs / 3)
-    const freeMs = Math.min(renewedMs + leaseMs - world.slackMs, run.endMs)
-    const isAlone = world.runs.every((one) => one === run || outage.separates(run.name, one.name))
-    return isAlone && freeMs <= Math.min(outage.overMs, world.nowMs)
-  })
+  if (run.isKilled && run.stopMs < recordedMs) return false
+  if (!hasCouncil(world, untilMs, recordedMs)) return false
+  const outages = world.outagesIn(untilMs, recordedMs)
+  const [first] = outages
+  if (first === undefined) return true
+  const silent = new Set([
+    ...unaccountedIn(world, untilMs, recordedMs),
+    ...stopsIn(world, first.fromMs, recordedMs),
+    ...world.runs.filter(
+      (one) => votes(one) && world.outagesIn(untilMs, recordedMs, run, one).length > 0,
+    ),
+  ])
+  if (2 * silent.size < seatsMinAt(world, first.fromMs)) return true
+  const renewedMs = Math.max(fromMs, first.fromMs - leaseMs / 3)
+  const freeMs = Math.min(renewedMs + leaseMs - world.slackMs, run.stopMs)
+  return outages.every(({ overMs }) => overMs < freeMs)
 }
 
 function checkNotDone({ done, executions }: Job, run: Run): void {
@@ -157,7 +160,8 @@ function checkHasRun(world: World, { calls, done, executions }: Job): void {
     ({ run }) => !stops.includes(run) && run.readyMs < first.atMs + RECORD_MS,
   )
   const hasVoters =
-    executions.quorum === undefined || (first.atMs >= world.recoveredMs && executions.hasQuorum)
+    executions.hadQuorum(first.atMs, untilMs) ||
+    (first.atMs >= world.recoveredMs && executions.hasQuorum)
   if (hasCallers && hasVoters && isConnected(world, first.atMs, untilMs)) {
     world.judge('job runs')
     if (done === undefined && executions.all.length === 0)

@@ -1,7 +1,7 @@
 // Calls `lock`, and checks what holds for every call under all faults: the sections of one process begin in
 // the order of their calls, metrics show them, and the `reason` of an error says whether the section ran.
 
-import type { LockOptions } from 'hearsay'
+import type { LockOptions, OnceRun } from 'hearsay'
 import { type Call, causeOf, NEVER, type Run, type World } from '../world.ts'
 import { isCalm } from './conditions.ts'
 import type { Executions } from './executions.ts'
@@ -27,11 +27,11 @@ export class LockCalls {
 
   ask(run: Run, sections: Executions, workMs: number, options: LockOptions): LockCall {
     const { key, quorum } = sections
-    const section = ({ signal }: { readonly signal: AbortSignal }) => {
+    const section = (grant: OnceRun) => {
       one.beganMs = this.#world.nowMs
       this.#checkOrder(one)
-      if (!signal.aborted && one.call.id % METRICS_EVERY === 0) this.#checkShown(one)
-      return sections.execute(run, signal, workMs, 'ignores its signal')
+      if (!grant.signal.aborted && one.call.id % METRICS_EVERY === 0) this.#checkShown(one)
+      return sections.execute(run, grant, workMs, 'ignores its signal')
     }
     const call = this.#world.call(run, 'lock', () =>
       run.node.lock(key, section, { quorum, ...options }),

@@ -1,8 +1,9 @@
 // Checks the row of `lock`: sections do not overlap, and a free lock goes to a waiting call at once.
 
 import { isWide, pick } from '../plan.ts'
-import type { MakeWorkload, Run, World } from '../world.ts'
-import { firstGrantMs, isConnected, quorumsOf } from './conditions.ts'
+import { type Call, type MakeWorkload, NEVER, type Run, type World } from '../world.ts'
+import { firstGrantMs, isConnected } from './conditions.ts'
+import { quorumsOf } from './council.ts'
 import { ghostsIn } from './detection.ts'
 import { Executions } from './executions.ts'
 import { type LockCall, LockCalls } from './lock-calls.ts'
@@ -19,11 +20,14 @@ const CROWD = 6
 export const locks: MakeWorkload = (world, random) => {
   const keys = quorumsOf(world).map((quorum) => new Executions(world, 'lock', quorum, LEASE_MS))
   const calls = new LockCalls(world)
+  const late: Call<void>[] = []
   const ask = (sections: Executions, run: Run) =>
     calls.ask(run, sections, pick(random, [0, 20, 300]), { leaseMs: LEASE_MS, timeoutMs: WAIT_MS })
   return {
     start() {},
     act(run) {
+      if (world.recoveredMs < NEVER)
+        late.push(world.call(run, 'lock', (id) => run.node.lock(`rested ${id}`, () => {})))
       if (random.chance(0.5)) return
       const sections = pick(random, keys)
       const others = Array.from({ length: isWide(world.plan) ? CROWD - 1 : 1 }, () =>
@@ -34,6 +38,12 @@ export const locks: MakeWorkload = (world, random) => {
     check() {
       calls.check()
       for (const one of calls.all) checkWake(world, one)
+      for (const call of late) {
+        const { atMs, error, settledMs } = call
+        const isInTime = error === undefined && settledMs <= atMs + firstGrantMs(world)
+        const text = `ends at ${Math.round(settledMs)} ms: ${error?.message}`
+        world.checkThat('all members get keys after the faults', 'recovers', call, isInTime, text)
+      }
     },
   }
 }
@@ -44,7 +54,8 @@ function checkWake(world: World, { call, sections, beganMs }: LockCall): void {
   const toMs = Math.min(beganMs, settledMs)
   const hasFault =
     !isConnected(world, atMs - LEASE_MS, toMs) ||
-    ghostsIn(world, atMs, toMs).length > 0 ||
+    // A silent holder keeps the lock until its lease ends.
+    ghostsIn(world, atMs - LEASE_MS, toMs).length > 0 ||
     run.stopMs <= toMs
   const isNew = run.readyMs + SETTLE_MS > atMs
   const hasVoucher = world.runs.some(

@@ -3,7 +3,8 @@
 
 import { pick } from '../plan.ts'
 import { type MakeWorkload, NEVER, type Run, type World } from '../world.ts'
-import { isCalm, type Quorum } from './conditions.ts'
+import { isCalm } from './conditions.ts'
+import { hasCouncil, type Quorum } from './council.ts'
 
 const KINDS = ['lock', 'once', 'singleton'] as const
 /** When a run ends, from the call of `leave()`: before it, during it, after it, or never. */
@@ -11,7 +12,6 @@ const ENDS_MS = [-5, 0, 2000, 6000, 9000, NEVER, NEVER]
 /** As after a kill: the others know within a second, and a waiting member then has to win the vote. */
 const FREE_MS = 3000
 const LEASE_MS = 30_000
-const SILENCE_MS = 4000
 const WAIT_MS = 60_000
 
 interface LongRun {
@@ -83,10 +83,8 @@ async function ask({ key, kind, quorum }: LongRun, { node }: Run, job: () => unk
 }
 
 /** An exit frees the same keys as a kill. With `tcpOnly`, a closed connection counts only as silence. */
-function exitKnownMs({ plan }: World, { kind, quorum }: LongRun): number {
-  if (quorum !== undefined) return LEASE_MS
-  if (plan.network !== 'tcp-only') return 0
-  return kind === 'lock' ? LEASE_MS : SILENCE_MS
+function exitKnownMs({ plan }: World): number {
+  return plan.network === 'tcp-only' ? LEASE_MS : 0
 }
 
 function checkRun(world: World, one: LongRun): void {
@@ -95,7 +93,7 @@ function checkRun(world: World, one: LongRun): void {
   const overMs = kind === 'singleton' ? Math.max(endedMs, holder.stopMs) : endedMs
   const freeMs = Math.min(overMs, holder.exitMs)
   const hasEnded = overMs <= holder.exitMs
-  const limitMs = FREE_MS + world.slackMs + (hasEnded ? 0 : exitKnownMs(world, one))
+  const limitMs = FREE_MS + world.slackMs + (hasEnded ? 0 : exitKnownMs(world))
   if (holder.stopMs === NEVER || !isCalm(world, beganMs, freeMs + limitMs)) return
   const times = `leaves at ${Math.round(holder.stopMs)} ms and exits at ${Math.round(holder.exitMs)} ms`
   const what = `${kind} "${key}" with quorum ${quorum} of ${holder.id}, which ${times}; its ${hasEnded ? 'end' : 'exit'}`
@@ -107,5 +105,6 @@ function checkRun(world: World, one: LongRun): void {
     world.checkThat('finished run is not repeated', 'duplicates', free, takenMs === NEVER, taken)
   const nextMs = isDone ? one.answeredMs : takenMs
   if (rival.stopMs <= Math.min(nextMs, freeMs + limitMs)) return
+  if (!hasCouncil(world, freeMs, freeMs + limitMs)) return
   world.checkTime(`key is free after ${hasEnded ? 'its run' : 'the exit'}`, free, nextMs, limitMs)
 }

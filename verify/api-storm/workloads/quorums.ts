@@ -1,18 +1,20 @@
-// Checks what a quorum promises in a partition. Both sides ask for new keys, before and after they have
-// failed each other. A side with too few voters must get none, and a side with enough must get each.
+// Checks what the council promises in a partition. Both sides ask for new keys, before and after they have failed each
+// other. Exactly one side gets them, also of equal halves. With `splitBrain: 'allow'` both do after the verdicts.
 
 import type { Outage } from '../outages.ts'
 import { pick } from '../plan.ts'
 import { type Call, type MakeWorkload, type Run, votes, type World } from '../world.ts'
-import { isOnlyFault, type Quorum, quorumsOf } from './conditions.ts'
+import { isOnlyFault } from './conditions.ts'
+import { hasCouncil, minimumOf, type Quorum, quorumsOf, seatsMinAt } from './council.ts'
 
-const ASK_AT_MS = [0, 20_000]
-/** Each of the three nearest voters may be silent for 2 s, and so may the further ones. */
+/** By the second time, each side has declared the other one failed. */
+const ASK_AT_MS = [0, 22_000]
+/** Leaves room for seats that have just fallen silent. */
 const WAIT_MS = 12_000
 
 interface Asked {
   readonly call: Call<boolean>
-  readonly quorum: NonNullable<Quorum>
+  readonly quorum: Quorum
   readonly outage: Outage
 }
 
@@ -22,7 +24,7 @@ export const quorums: MakeWorkload = (world, random) => {
   function ask(outage: Outage, side: readonly Run[]): void {
     const callers = side.filter((run) => world.callers.includes(run))
     if (callers.length === 0) return
-    for (const quorum of quorumsOf(world).filter((one) => one !== undefined)) {
+    for (const quorum of quorumsOf(world)) {
       const run = pick(random, callers)
       const call = world.call(run, 'claim in a partition', (id) =>
         run.node.claim(`partition ${id}`, { quorum, ttlMs: 60_000, timeoutMs: WAIT_MS }),
@@ -42,27 +44,52 @@ export const quorums: MakeWorkload = (world, random) => {
         for (const side of [victims, others]) world.cluster.after(atMs, () => ask(outage, side))
     },
     check() {
-      for (const one of asked) checkSide(world, one)
+      const judged = asked.filter(
+        ({ call: { atMs, settledMs }, outage }) =>
+          settledMs <= outage.toMs &&
+          isOnlyFault(world, outage, settledMs) &&
+          hasCouncil(world, atMs, settledMs),
+      )
+      for (const one of judged) checkSide(world, one)
+      for (const one of judged) checkBothSides(world, one, judged)
     },
   }
 }
 
 function checkSide(world: World, { call, quorum, outage }: Asked): void {
-  const { run, settledMs, value } = call
-  if (settledMs > outage.toMs || !isOnlyFault(world, outage, settledMs)) return
+  const { atMs, run, settledMs, value } = call
+  const { hasTinyLimits, splitBrain } = world.plan
   const earlier = world.runs.filter((one) => votes(one) && one.startMs < settledMs)
   const voters = earlier.filter(({ stopMs }) => stopMs > settledMs)
   const near = voters.filter(({ name }) => !outage.separates(name, run.name)).length
-  const neededOf = (size: number) => (quorum === 'majority' ? Math.floor(size / 2) + 1 : quorum)
+  const seatsMin = seatsMinAt(world, outage.fromMs)
   const text = `with ${near} of ${voters.length} voters and the quorum ${quorum}`
-  if (near >= neededOf(earlier.length) && !world.plan.hasTinyLimits) {
-    const failure = `gets no key ${text}: ${call.error?.message}`
-    world.checkThat('side with a quorum gets its key', 'partition', call, value === true, failure)
-  }
-  if (near >= neededOf(voters.length)) return
-  const isHalf = quorum === 'majority' && 2 * near === voters.length
-  // Of two equal halves, a clearly newer one wins.
-  if (isHalf && voters.some(({ startMs }) => startMs > 0)) return
-  const check = isHalf ? 'half is no majority' : 'side without a quorum gets no key'
+  const hasSeats = 2 * (voters.length - near) < seatsMin
+  const goesAlone = splitBrain === 'allow' && atMs > outage.fromMs
+  if ((hasSeats || goesAlone) && near >= minimumOf(world, quorum, earlier.length) && !hasTinyLimits)
+    world.checkThat(
+      hasSeats ? 'side with a quorum gets its key' : 'each side goes on if that is allowed',
+      'partition',
+      call,
+      value === true,
+      `gets no key ${text}: ${call.error?.message}`,
+    )
+  const lacksSeats = splitBrain === undefined && 2 * near < seatsMin
+  if (!lacksSeats && near >= minimumOf(world, quorum, voters.length)) return
+  const check = 'side without a quorum gets no key'
   world.checkThat(check, 'partition', call, value === undefined, `is decided ${text}`)
+}
+
+/** Needs no knowledge of the seats. */
+function checkBothSides(world: World, { call, quorum, outage }: Asked, all: readonly Asked[]) {
+  const { hasTinyLimits, splitBrain } = world.plan
+  if (quorum !== undefined || splitBrain === 'allow') return
+  const other = all.find(
+    (one) => one.quorum === undefined && one.call.atMs === call.atMs && one.call.id > call.id,
+  )?.call
+  if (other === undefined) return
+  const winners = [call, other].filter(({ value }) => value === true).length
+  const text = `and ${other.run.id} get ${winners} keys: ${(call.error ?? other.error)?.message}`
+  const check = outage.kind === 'halves' ? 'one of two halves goes on' : 'one side goes on'
+  world.checkThat(check, 'partition', call, winners === 1 || (winners === 0 && hasTinyLimits), text)
 }

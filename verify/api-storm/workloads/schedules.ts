@@ -104,7 +104,7 @@ export const schedules: MakeWorkload = (world, random) => {
 function checkJob(world: World, { name, runs, takeOver, workMs }: Job): void {
   const fromMs = runs[0]?.fromMs ?? 0
   // These runs go on after the signal of a leave, so an outage may take their keys.
-  if (!isUndisturbed(world, undefined, fromMs, world.nowMs)) return
+  if (!isUndisturbed(world, fromMs, world.nowMs)) return
   const moment = { what: `${name} with takeOver ${takeOver}`, atMs: fromMs }
   const text = `runs on ${runs.map(({ run, fromMs }) => `${run.id} at ${Math.round(fromMs)} ms`).join(', ')} for ${workMs} ms`
   // A process that is killed just as it finishes cannot report that.

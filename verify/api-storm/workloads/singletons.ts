@@ -1,15 +1,14 @@
 // Checks the row of `singleton`: never two runs where one is promised, and exactly one after the faults.
 
 import { pick } from '../plan.ts'
-import { type MakeWorkload, NEVER, votes, type World } from '../world.ts'
-import { isConnected, quorumsOf, stopsIn } from './conditions.ts'
+import { type MakeWorkload, NEVER, type World } from '../world.ts'
+import { isConnected } from './conditions.ts'
+import { quorumsOf } from './council.ts'
 import { ghostsIn, hasEvidence } from './detection.ts'
 import { Executions } from './executions.ts'
 
 /** A kill is known within a second. A waiting member then has to ask, and to win the vote. */
 const MOVES_MS = 3000
-/** The members that vote on a key without a quorum. */
-const VOTERS = 3
 
 export const singletons: MakeWorkload = (world, random) => {
   const leaseMs = pick(random, [3000, 10_000, undefined])
@@ -20,7 +19,7 @@ export const singletons: MakeWorkload = (world, random) => {
     start(run) {
       for (const task of tasks) {
         const { key, quorum } = task
-        run.node.singleton(key, ({ signal }) => task.execute(run, signal, NEVER), {
+        run.node.singleton(key, (grant) => task.execute(run, grant, NEVER), {
           quorum,
           leaseMs,
         })
@@ -44,13 +43,14 @@ export const singletons: MakeWorkload = (world, random) => {
   }
 }
 
-/** After its holder has left, or the lease of a killed one has ended, another member runs the task. */
+/** After its holder is known to have ended, or the lease of a silent one has, another member runs the task. */
 function checkMoves(world: World, task: Executions): void {
   const { all, key, leaseMs } = task
   for (const [index, { run, untilMs }] of all.entries()) {
     if (run.stopMs > untilMs || run.stopMs === NEVER) continue
     const atMs = run.stopMs
-    const limitMs = MOVES_MS + world.slackMs + (run.isKilled ? leaseMs : 0)
+    const limitMs =
+      MOVES_MS + world.slackMs + (run.isKilled && !hasEvidence(world, run) ? leaseMs : 0)
     const nextMs = all[index + 1]?.fromMs ?? NEVER
     const toMs = Math.min(nextMs, atMs + limitMs)
     const hasSilentVoter = ghostsIn(world, atMs, toMs).some(
@@ -60,7 +60,6 @@ function checkMoves(world: World, task: Executions): void {
     if (
       !task.hadQuorum(atMs, toMs) ||
       hasSilentVoter ||
-      lacksMostVoters(world, atMs, toMs) ||
       hasRival ||
       !isConnected(world, atMs - leaseMs, toMs)
     )
@@ -72,13 +71,4 @@ function checkMoves(world: World, task: Executions): void {
       limitMs,
     )
   }
-}
-
-/** Whether half of the voters were killed without evidence. Until they fail, they may be running the task. */
-function lacksMostVoters(world: World, fromMs: number, toMs: number): boolean {
-  const silent = stopsIn(world, fromMs, toMs).filter(
-    (run) => votes(run) && run.isKilled && !hasEvidence(world, run),
-  )
-  const living = world.runs.filter((run) => votes(run) && run.readyMs < fromMs && run.stopMs > toMs)
-  return silent.length >= Math.min(living.length, VOTERS)
 }

@@ -4,6 +4,7 @@
 import { pick } from '../plan.ts'
 import { type Call, type MakeWorkload, NEVER, type Run, type World } from '../world.ts'
 import { firstGrantMs, isCalm } from './conditions.ts'
+import { hasCouncil } from './council.ts'
 
 const MAP = 'flags'
 /** Each writer keeps the time of its last write here. */
@@ -143,5 +144,6 @@ function checkGrant(
 ): void {
   const { atMs, error, run, settledMs } = call
   if (run.stopMs <= settledMs || !isCalm(world, atMs, settledMs)) return
+  if (!hasCouncil(world, atMs, settledMs)) return
   world.checkTime(check, call, error ? NEVER : settledMs, firstGrantMs(world))
 }

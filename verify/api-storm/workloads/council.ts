@@ -1,0 +1,133 @@
+// What a storm can know about the council from outside: how many seats it has at least, when it may lack a quorum,
+// and when two holders are possible. With default options a fault alone never excuses a second holder.
+
+import type { ClaimOptions } from 'hearsay'
+import { isRefusing } from '../outages.ts'
+import { NEVER, type Run, votes, type World } from '../world.ts'
+import { REFILL_MS, stopsIn, wasEmpty } from './conditions.ts'
+import { hasEvidence } from './detection.ts'
+
+export type Quorum = ClaimOptions['quorum']
+
+/** The hold of one process on a key. */
+export interface Hold {
+  readonly run: Run
+  readonly fromMs: number
+  /** When its run ended; Infinity while it goes on. */
+  readonly untilMs: number
+}
+
+/** A name in `join` settles the loss of half of the seats within this time. */
+export const SETTLED_MS = 120_000
+const SEATS_MAX = 5
+/** So few seats may remain when members share hosts. */
+const SPREAD_SEATS = 3
+/** A member has a seat at this age, if one is free. */
+const SEATED_MS = 70_000
+/** A run may begin so long after the last round of its vote began. */
+const ROUND_MS = 2000
+/** Two councils have become one this long after their members have met. */
+const MERGE_MS = 10_000
+
+/** The default, its explicit form, and a number that sometimes allows for more members than the first ones. */
+export function quorumsOf({ plan }: World): readonly Quorum[] {
+  return [undefined, 'majority', Math.floor(plan.nodes / 2) + 1 + (plan.seed % 2)]
+}
+
+/** The members that must agree beside the seats. `'majority'` counts members only where the council may split. */
+export function minimumOf({ plan }: World, quorum: Quorum, members: number): number {
+  if (quorum !== 'majority') return quorum ?? 1
+  return plan.splitBrain === 'allow' ? Math.floor(members / 2) + 1 : 1
+}
+
+/** The least number of seats of a council that has had time to fill them. */
+export function seatsMinAt({ plan, runs }: World, atMs: number): number {
+  const seated = runs.filter(
+    (run) => votes(run) && run.startMs + SEATED_MS <= atMs && run.stopMs >= atMs,
+  )
+  return Math.min(seated.length, plan.membersPerHost === undefined ? SEATS_MAX : SPREAD_SEATS)
+}
+
+/** The voters that have ended in silence, and whose end may still be unknown in this period. */
+export function unaccountedIn(world: World, fromMs: number, toMs: number): readonly Run[] {
+  return world.runs.filter((run) => {
+    if (!votes(run) || !run.isKilled || run.stopMs > toMs || hasEvidence(world, run)) return false
+    const successor = world.runs.find(
+      ({ name, host, startMs }) => name === run.name && host === run.host && startMs >= run.stopMs,
+    )
+    return Math.min(successor?.readyMs ?? NEVER, world.settledMs) + REFILL_MS >= fromMs
+  })
+}
+
+/** Whether silent ends have left the council its quorum throughout this period, as far as no outage met them. */
+export function hasCouncil(world: World, fromMs: number, toMs: number): boolean {
+  const silent = unaccountedIn(world, fromMs, toMs)
+  return silent.every(({ stopMs }) => {
+    // Outages shrink the council, and a roll call waits for every member that may have got a seat.
+    const isAlone = world.isHealthy(stopMs - REFILL_MS, stopMs + REFILL_MS)
+    const others = stopsIn(world, stopMs - REFILL_MS, stopMs + REFILL_MS)
+    return isAlone && 2 * new Set([...silent, ...others]).size < seatsMinAt(world, stopMs)
+  })
+}
+
+/** Whether a hold must still exclude other runs now. */
+export function mustExclude(world: World, quorum: Quorum, hold: Hold): boolean {
+  const toMs = world.nowMs
+  // The key of a finished job depends only on what has happened since its end.
+  const isOver = hold.untilMs < NEVER
+  if (wasEmpty(world, isOver ? hold.untilMs : hold.fromMs, toMs)) return false
+  if (isOver && mayForget(world, hold.untilMs, toMs)) return false
+  return !maySplit(world, quorum, hold.fromMs, toMs)
+}
+
+/** Whether a token must be below those of all later grants. Only the clocks outlast the loss of all seats. */
+export function mustBeOutgrown(world: World, quorum: Quorum, { fromMs }: Hold): boolean {
+  const toMs = world.nowMs
+  const hasSkew = world.plan.faults.some(({ kind }) => kind === 'clock')
+  if (hasSkew && (wasEmpty(world, fromMs, toMs) || mayForget(world, fromMs, toMs))) return false
+  return !maySplit(world, quorum, fromMs, toMs)
+}
+
+/** Whether two councils may have granted keys. That needs a split which the members have shown, and a further cause. */
+function maySplit(world: World, quorum: Quorum, fromMs: number, toMs: number): boolean {
+  const { plan, splits } = world
+  const sinceMs = fromMs - ROUND_MS - MERGE_MS - world.slackMs
+  return splits.allWithin(sinceMs, toMs).some((split) => {
+    if (plan.splitBrain === 'allow') return !isCountSafe(world, quorum, split.fromMs, toMs)
+    // A restarted majority of fixed seeds looks like a cold start.
+    if (split.cause === 'groups that had not met') return plan.seeds === 'fixed'
+    // A firewall that rejects a living member looks like its end.
+    return world.outagesIn(split.fromMs, split.toMs).some(isRefusing)
+  })
+}
+
+/** Whether two sides of a split cannot both have so many members. */
+function isCountSafe(world: World, quorum: Quorum, fromMs: number, toMs: number): boolean {
+  if (quorum === undefined) return false
+  const sinceMs = Math.min(fromMs, world.outagesIn(fromMs, toMs)[0]?.fromMs ?? 0) - REFILL_MS
+  const counted = world.runs.filter(({ startMs, endMs }) => startMs <= toMs && endMs >= sinceMs)
+  if (quorum !== 'majority') return counted.length < 2 * quorum
+  return counted.every(
+    ({ startMs, stopMs, isKilled }) => startMs < sinceMs && (isKilled || stopMs > toMs),
+  )
+}
+
+/**
+ * Whether all seats that knew a finished key may have ended before it was copied. In a healthy network each seat knows
+ * it. In an outage only a quorum does, and a seat that leaves may reach no other.
+ */
+function mayForget(world: World, fromMs: number, toMs: number): boolean {
+  const stops = stopsIn(world, fromMs - REFILL_MS, toMs).filter(votes)
+  return stops.some(({ stopMs }) => {
+    const [outage] = world.outagesIn(stopMs - REFILL_MS, stopMs + REFILL_MS)
+    const isWhole = outage === undefined && hasCouncil(world, stopMs - REFILL_MS, stopMs - 1)
+    const silentMs = unaccountedIn(world, stopMs, stopMs)[0]?.stopMs ?? NEVER
+    const sinceMs =
+      Math.min(stopMs, outage?.fromMs ?? NEVER, isWhole ? NEVER : silentMs) - REFILL_MS
+    const lost = stopsIn(world, sinceMs, stopMs).filter(
+      (run) => votes(run) && (run.isKilled || outage !== undefined),
+    )
+    const seats = seatsMinAt(world, Math.min(stopMs, ...lost.map((run) => run.stopMs)))
+    return lost.length >= Math.max(1, outage === undefined ? seats : seats / 2)
+  })
+}
