@@ -199,9 +199,12 @@ export class Coordination implements Part {
 
   /** Whether the rows, the seat and the ends of jobs have reached members that stay. */
   get isHandedOver(): boolean {
+    return this.tables.unplaced === 0 && !this.#hasUnplacedKeys
+  }
+
+  get #hasUnplacedKeys(): boolean {
     const { council, host, reports } = this.leases
-    const isReported = reports.open === 0 || host.roster.names.size <= 1
-    return this.tables.unplaced === 0 && council.isIdle && isReported
+    return !council.isIdle || (reports.open > 0 && host.roster.names.size > 1)
   }
 
   get isIdle(): boolean {
@@ -212,7 +215,7 @@ export class Coordination implements Part {
   unfinished(): Pick<Unfinished, 'jobs' | 'tables'> | undefined {
     const [jobs, tables] = [
       this.leases.size,
-      this.tables.unconfirmed + Math.min(1, this.leases.reports.open),
+      this.tables.unconfirmed + Number(this.#hasUnplacedKeys),
     ]
     return jobs + tables > 0 ? { jobs, tables } : undefined
   }

@@ -212,7 +212,9 @@ export class Council {
     if (this.#state === 'closed') return
     this.#state = 'leaving'
     this.#parts.envoy.failures = 0
-    if (this.isSeat) this.#by(this.#host.clock.now())
+    // Without claims, a roll call loses nothing.
+    this.#hasResigned = this.#parts.records.version === 0
+    if (!this.isIdle) this.#by(this.#host.clock.now())
   }
 
   /** Whether a leave need not wait: this node has no seat, or no member can take it. */
@@ -284,7 +286,7 @@ export class Council {
     this.#ranking = undefined
     this.#informed.clear()
     this.#adoptedMs = this.#host.clock.now()
-    this.#hasResigned = false
+    this.#hasResigned &&= this.#parts.records.version === 0
     this.#isStale = true
     this.obstacle = undefined
     envoy.failures = 0

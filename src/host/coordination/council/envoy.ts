@@ -69,6 +69,17 @@ export class Envoy {
     return gather(names, (name) => this.ask(name, { op: 'poll', doubts }))
   }
 
+  /** The same, but a first try leaves late members out. A paused seat then delays no change of the others. */
+  pollQuickly(names: Iterable<string>, doubts = false): Promise<Answers> {
+    if (this.failures > 0) return this.poll(names, doubts)
+    const ask = (name: string) =>
+      new Promise<Answer | undefined>((resolve) => {
+        const cancel = this.#parts.host.paths.whenLate(name, () => resolve(undefined))
+        void this.ask(name, { op: 'poll', doubts }).then(resolve).then(cancel)
+      })
+    return gather(names, ask)
+  }
+
   /** Merges the claims that the member had when it gave this answer. Returns whether all have arrived. */
   async pull(name: string, { process, version }: Answer): Promise<boolean> {
     const cursors = this.#cursorsOf(process)

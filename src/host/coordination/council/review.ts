@@ -42,15 +42,20 @@ export async function review(parts: ReviewParts, options: ReviewOptions): Promis
   const { term } = acceptor
   const consents: Proposal['consents'] = (standings, agreed) =>
     hasConsent(standings.values(), (seat) => isIn(agreed)(seat) && !agreed.get(seat.name)?.isFenced)
-  if (term === undefined || !consents(polled, polled) || options.needsRollCall)
-    return options.mayCallRoll ? await found(parts, polled, consents) : { kind: 'failed' }
+  if (term === undefined || !consents(polled, polled) || options.needsRollCall) {
+    const isLate = ({ name }: Seat) => host.roster.lives(name) && !polled.has(name)
+    const mayAnswer = envoy.failures === 0 && term?.seats.some(isLate)
+    return options.mayCallRoll && !mayAnswer
+      ? await found(parts, polled, consents)
+      : { kind: 'failed' }
+  }
   if (!term.seats.some(({ process }) => process === host.processId)) return { kind: 'sound' }
 
   const declining = term.seats.filter(({ name }) => polled.get(name)?.declines).length
   const wanted = wantedSeats(parts, declining).filter(
     (name) => !polled.has(name) && !isSeat(term, name),
   )
-  polled = new Map([...polled, ...(await envoy.poll(wanted))])
+  polled = new Map([...polled, ...(await envoy.pollQuickly(wanted))])
   const isListed = [...term.seats].every(({ listedBy }) => listedBy !== undefined)
   const listed = isListed && wanted.length === 0 ? undefined : await lookUpNames(parts)
   const seats = nextSeats(parts, polled, listed)
@@ -59,6 +64,7 @@ export async function review(parts: ReviewParts, options: ReviewOptions): Promis
       promised > term.id && term.seats.some((seat) => seat.process === process),
   )
   if (acceptor.term !== term) return { kind: 'failed' }
+  if (seats.length === 0 && !wanted.every((name) => polled.has(name))) return { kind: 'failed' }
   if (seats.length === 0 || (isSameSeating(seats, term.seats) && !isStuck)) return { kind: 'sound' }
   return await propose(parts, { seats, polled, consents, origin: term.origin })
 }
@@ -75,7 +81,7 @@ async function pollSeats(parts: ReviewParts, doubts: boolean): Promise<Answers> 
   const poll = async (names: readonly string[]) => {
     const unasked = names.filter((name) => name !== host.selfName && !asked.has(name))
     for (const name of unasked) asked.add(name)
-    for (const [name, answer] of await envoy.poll(unasked, doubts)) answers.set(name, answer)
+    for (const [name, answer] of await envoy.pollQuickly(unasked, doubts)) answers.set(name, answer)
     return unasked.length > 0
   }
   const pollLiving = () => {

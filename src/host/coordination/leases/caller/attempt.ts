@@ -47,6 +47,8 @@ export class Attempt {
   /** The outcome if the time ends during a further round. */
   #lastMiss: Miss | undefined
   #losses = 0
+  /** A round has shown no rival at the first seat. Other tries may have given up because of this one. */
+  #wasAhead = false
   #isOver = false
 
   constructor(parts: AttemptParts, wait: CallWait, options: AttemptOptions) {
@@ -70,7 +72,7 @@ export class Attempt {
         { waiting: wait.voteLimits, group: this.#parts.pausesOf(wait.call) },
       )
     } catch (error) {
-      this.#run?.release(false)
+      this.#withdraw()
       if (this.#lastMiss === undefined || !wait.isLimit(error)) throw error
       return this.#lastMiss
     }
@@ -84,13 +86,17 @@ export class Attempt {
     // A lock that arrives lets waiting calls go first. Otherwise a process in a loop would keep the key.
     const yields = this.#options.line === 'arriving' && kind === 'lock'
     for (let rounds = 0, doublings = 0; !this.#isOver; rounds++) {
-      const run = new Run(this.#parts, call, leaseMs)
+      const run = this.#run ?? new Run(this.#parts, call, leaseMs)
       this.#run = run
       const askMs = ASK_MS * 2 ** Math.min(doublings, DOUBLINGS_MAX)
       const verdict = await run.take(yields, { askMs, isOrdered: kind !== 'lock' || isTry })
       if (verdict.kind === 'won') return { kind: 'won', run }
-      run.release(false)
+      this.#wasAhead ||= verdict.kind !== 'lost' || verdict.wasAhead
       const miss = this.#judge(verdict)
+      // On its turn, a run keeps the votes that it has. Otherwise the line would give the next turn.
+      const keepsVotes =
+        miss === undefined && verdict.kind === 'lost' && this.#options.line === 'turn'
+      if (!keepsVotes || clock.now() >= endMs) this.#withdraw()
       if (miss !== undefined) return miss
       this.#lastMiss = this.#missOf(verdict)
       if (clock.now() >= endMs) break
@@ -99,6 +105,11 @@ export class Attempt {
         await this.#parts.pausesOf(call).pause(this.#pauseMs(verdict, rounds), call)
     }
     return this.#lastMiss ?? { kind: 'undecided' }
+  }
+
+  #withdraw(): void {
+    this.#run?.release(false)
+    this.#run = undefined
   }
 
   /** Undefined if the call bids again. */
@@ -121,13 +132,13 @@ export class Attempt {
     return lacksMembers ? { ...verdict, why: this.#parts.council.problem } : undefined
   }
 
-  #isLossFinal({ to, wasAhead }: LostVote): boolean {
+  #isLossFinal({ to }: LostVote): boolean {
     const { line } = this.#options
     const { isTry, kind } = this.#wait.call
     const mayRetry = ++this.#losses < ROUNDS_BESIDE_RIVAL
     if (to !== undefined && this.#isLeftOver(to) && this.#losses < 3 * ROUNDS_BESIDE_RIVAL)
       return false
-    if (isTry) return !(wasAhead && mayRetry)
+    if (isTry) return !(this.#wasAhead && mayRetry)
     // If the rival withdraws, the line gives the next turn.
     if (line !== 'none') return !(line === 'turn' && kind === 'lock' && mayRetry)
     return to === undefined || isFinished(to) || (hasBegun(to) && this.#lives(to))
@@ -139,12 +150,12 @@ export class Attempt {
     return claim.address === host.roster.ownAddress && !runs.isOwn(claim.run)
   }
 
-  /** A failed holder may return or have ended. The call waits for the one, or for the end of the lease. */
+  /** A failed or unknown holder may return or have ended. The call waits for the one, or for the end of the lease. */
   #lives(claim: Claim): boolean {
     const { host, runs } = this.#parts
     if (claim.address === DEPARTED) return true
     if (claim.holder === host.selfName) return runs.isOwn(claim.run)
-    return host.roster.view(claim.holder)?.status !== 'dead'
+    return (host.roster.view(claim.holder)?.status ?? 'dead') !== 'dead'
   }
 
   #missOf(verdict: Verdict): Miss {

@@ -24,6 +24,8 @@ export interface Round {
   readonly minimum: number
   /** The first seat that answers decides alone, since runs that asked all at once could get one vote each. */
   readonly isOrdered: boolean
+  /** The round also awaits late seats. */
+  readonly awaitsAll?: boolean
   /** Receives the members that were asked. */
   readonly recipients: Set<string>
 }
@@ -132,7 +134,9 @@ class Ballot implements Counter {
     const states = [...this.#stateByMember.values()]
     const isWaiting = states.includes('asked')
     if (this.#isWon()) {
-      if (this.#stateByMember.get(this.#members[0] ?? '') !== 'asked') this.#end({ kind: 'won' })
+      const lacksFirst = this.#stateByMember.get(this.#members[0] ?? '') === 'asked'
+      const lacksAny = isWaiting || states.includes('late')
+      if (!(this.#round.awaitsAll ? lacksAny : lacksFirst)) this.#end({ kind: 'won' })
     } else if (this.#parts.council.term !== this.#term) this.#end({ kind: 'again' })
     else if (states.length < this.#members.length) {
       const isOneByOne = this.#round.isOrdered && this.#kept === 0

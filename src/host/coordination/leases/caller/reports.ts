@@ -8,6 +8,9 @@ import { ASK_MS, PAUSE_MS_MAX, PAUSE_MS_MIN } from '../../hand-over/times.ts'
 import type { Claim } from '../protocol/claims.ts'
 import { type BallotParts, holdRound } from './ballot.ts'
 
+/** The caller may ask for a key with a shorter time again at once, and a late seat would still name this run. */
+const SHORT_TTL_MS = 1000
+
 export class Reports {
   /** The number of claims that no quorum has confirmed yet. */
   open = 0
@@ -26,6 +29,7 @@ export class Reports {
       askMs: ASK_MS,
       minimum: 0,
       isOrdered: false,
+      awaitsAll: claim.untilMs < this.#parts.host.clock.now() + SHORT_TTL_MS,
       recipients: new Set<string>(),
     }
     this.open++

@@ -1,5 +1,5 @@
-// One bid of this process for a key and, if it wins, the work that follows. An attempt (attempt.ts) makes a run for
-// each round. The lease of the winner (lease.ts) then renews the key, and at last finishes or releases it.
+// One bid of this process for a key and, if it wins, the work that follows. An attempt (attempt.ts) makes a new run
+// after each withdrawal. The lease of the winner (lease.ts) then renews the key, and at last finishes or releases it.
 //
 // Invariant: each member that has received a claim of the run also receives its end. That includes silent
 // members, since the claim may have arrived, and members that have lost their seat.
@@ -37,12 +37,14 @@ export class Run {
   readonly bid: Claim
   readonly #parts: RunParts
   readonly #open: OpenRun
+  readonly #term: Council['term']
 
   constructor(parts: RunParts, call: Call, leaseMs: Millis) {
     this.call = call
     this.token = parts.tokens.propose()
     this.#parts = parts
     this.#open = parts.runs.begin()
+    this.#term = parts.council.term
     this.bid = this.#claim('tentative', leaseMs)
   }
 
@@ -105,7 +107,8 @@ export class Run {
     const request = { free: { key: this.call.key, run }, hasWon }
     runs.end(this.#open, host.clock.now())
     // The present seats may have received a copy.
-    if (hasWon) for (const seat of council.seatsFor(this.call.key)) recipients.add(seat)
+    if (hasWon || council.term !== this.#term)
+      for (const seat of council.seatsFor(this.call.key)) recipients.add(seat)
     for (const member of recipients) client.send(member, request)
     recipients.clear()
   }

@@ -100,12 +100,22 @@ export class Claims {
     return lacksRoom() || this.#done.lacksHeap(now)
   }
 
+  /** The run that keeps this member from voting for a bid. */
+  rivalOfBid({ key, run }: Claim, now: Millis): Claim | undefined {
+    const others = this.#openOf(key, now).filter((kept) => kept.run !== run)
+    return this.#done.get(key, now) ?? others.find(hasBegun) ?? others[0]
+  }
+
   /**
    * The run that keeps this member from confirming a renewal. A copy does not: the holder has won its key, so the other
    * run has lost. A run with a vote of this term may still win with it.
    */
   rivalOf({ key, run }: Claim, term: string, now: Millis): Claim | undefined {
     return this.#openOf(key, now).find((kept) => kept.run !== run && kept.votedIn === term)
+  }
+
+  hasVotedFor({ key, run }: Claim, term: string, now: Millis): boolean {
+    return this.#openOf(key, now).some((kept) => kept.run === run && kept.votedIn === term)
   }
 
   /** Keeps a claim, or merges it with that of the same run. Returns false if the run has ended, or there is no room. */

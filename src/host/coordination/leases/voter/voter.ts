@@ -130,14 +130,15 @@ export class Voter {
     const nowMs = host.clock.now()
     if (isFinished(claim)) return this.#keep(claim, termId)
     const rival =
-      token === undefined ? claims.rivalOf(claim, termId, nowMs) : claims.get(claim.key, nowMs)
-    if (rival !== undefined && rival.run !== claim.run) {
+      token === undefined ? claims.rivalOf(claim, termId, nowMs) : claims.rivalOfBid(claim, nowMs)
+    if (rival !== undefined) {
       // The caller may be the successor of the holder.
       if (rival.holder === claim.holder && !isSameProcess(rival, claim)) void this.#verify(rival)
       this.#blocking.add(rival)
       return rival
     }
     if (token === undefined) return this.#keep(claim, termId)
+    if (claims.hasVotedFor(claim, termId, nowMs)) return 'kept'
     if (yields && this.lines.isAwaited(claim.key)) return 'awaited'
     if (claims.isFull(nowMs)) {
       warnEachMinute(host, { total: ++this.#refusedKeys }, FULL)
@@ -167,7 +168,8 @@ export class Voter {
     if (isFinished(claim)) return true
     const news = await this.#news.ask(claim)
     if (news === 'over') this.#free(claim, true)
-    else if (news !== undefined) this.#keep(news, '')
+    else if (news && (news.stage !== claim.stage || news.address !== claim.address))
+      this.#keep(news, '')
     return news !== undefined
   }
 }
