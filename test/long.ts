@@ -5,7 +5,6 @@ import { existsSync } from 'node:fs'
 
 export const LONG: readonly string[] = [
   'test/agent/sim-detect.test.ts',
-  'test/docs/quorums.test.ts',
   'test/scenarios/apart-for-days.test.ts',
   'test/scenarios/event-missed-in-a-long-partition.test.ts',
   'test/scenarios/healed-among-the-dead.test.ts',

@@ -20,7 +20,7 @@ function schedule() {
 
 async function run(time) {
   // The key has the time, so that all processes mean the same run.
-  const { ran, by } = await node.once(`report ${time}`, writeReport, { quorum: 'majority' })
+  const { ran, by } = await node.once(`report ${time}`, writeReport)
   console.log(ran ? `${node.name}: wrote the report of ${time}` : `${node.name}: left it to ${by}`)
 }
 

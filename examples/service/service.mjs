@@ -27,7 +27,7 @@ export async function serve(signal) {
     // The limit outlasts a DNS cache, and a start with little CPU time.
     await node.state.ready({ required: true, timeoutMs: 150_000, signal })
     // Each process runs the tool, since only the database knows which steps it has.
-    await node.lock('migrate', migrate, { timeoutMs: 3_600_000, leaseMs: 60_000, signal })
+    await node.lock('migrate', migrate, { timeoutMs: 3_600_000, signal })
 
     const report = runOnce(node, 'report', makeReport, { takeOver: true, withSignal: true })
     // The node logs an error of the job. Without `catch`, that error would also end the process.

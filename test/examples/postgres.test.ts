@@ -156,14 +156,14 @@ describe('a holder that is paused beyond its lease', () => {
     expect(await cart()).toEqual(['tea', 'late'])
   })
 
-  test('makes the next holder fail, if it takes its token later than that one', async () => {
+  test('cannot disturb the next holder, if it reads later than that one', async () => {
     const { next, resume } = await pause('before the read')
     const open = await shop.closeGate('milk')
     const answer = shop.add(next, 'milk')
     await shop.atGate('pass_gate($1)', [next])
-    expect(await resume()).toBe('lost')
+    expect(await resume()).toBe(REFUSED)
     await open()
-    expect(await answer).toBe(REFUSED)
-    expect(await cart()).toEqual(['tea', 'late'])
+    expect(await answer).toBe('added')
+    expect(await cart()).toEqual(['tea', 'milk'])
   })
 })

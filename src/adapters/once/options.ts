@@ -10,9 +10,7 @@ export interface ScheduledRun extends OnceRun {
 
 /** How scheduled jobs run once. */
 export interface ScheduleOptions {
-  /**
-   * `majority`: the smaller side of a partition runs nothing. Default: in a partition each side runs the job once.
-   */
+  /** As for `node.once`: a further minimum of members that must agree. Default: none. */
   readonly quorum?: ClaimOptions['quorum']
   /**
    * True: a run is left out while the previous one is at work on any member. Default: the job's own option `protect`,
@@ -31,10 +29,7 @@ export interface ScheduleOptions {
    * `node.once`. A job that takes it and ends after the abort counts as cut off, even if it throws. Default false.
    */
   readonly withSignal?: boolean | undefined
-  /**
-   * As for `node.once`, by default 30 seconds. If you set it or a `quorum`, a blocked or silent process keeps its run for at
-   * least half of this time. Otherwise it loses the run as soon as it counts as failed, which takes a few seconds.
-   */
+  /** As for `node.once`, by default 30 seconds. A blocked or silent process keeps its run for at least half of this time. */
   readonly leaseMs?: number | undefined
   /**
    * Called when a run is left out because the members could not be asked: this node has not joined yet, for example.

@@ -38,7 +38,7 @@ export const errorTable = {
       lost: {
         cause: 'The lease or `ttlMs` ended while your callback ran.',
         retry: 'Only if idempotent: it ran, perhaps beside the next holder.',
-        next: 'Raise `ttlMs` or [`leaseMs`](guarantees/leases.md), and stop when `signal` aborts.',
+        next: 'Stop when `signal` aborts. Raise `ttlMs`, or find out why the [lease](guarantees/leases.md) was not renewed.',
       },
       overloaded: {
         cause: 'Load shedding: the receiver expected to miss the deadline of the request.',
@@ -92,11 +92,12 @@ export const errorTable = {
   HEARSAY_NO_QUORUM: {
     cause: 'Too few members could vote on a call of `once` or `claim`.',
     retry: 'Safe: the job did not run here.',
-    next: 'Compare the numbers in the message with `hearsay members`. [Outbound-only members](production/outbound-only.md) do not count.',
+    next: 'The message names the cause and the next step. [Outbound-only members](production/outbound-only.md) do not vote.',
     reasons: {
       silent: {
-        cause: 'Fewer members answered than the call needs.',
-        next: 'Start more members, [check your `quorum`](guarantees/quorums.md), or [restore the majority](troubleshooting/jobs.md#a-lost-majority).',
+        cause:
+          'This member reaches too few voters, a member still runs 0.10.0, or fewer members live than `quorum` asks for.',
+        next: 'Run `hearsay doctor`, and check the network and [the hosts of the voters](guarantees/partitions.md#when-half-of-the-voters-vanish).',
       },
     },
   },

@@ -73,7 +73,7 @@ export interface NodeOptions extends Partial<Tunables> {
   readonly keyring?: readonly (string | Uint8Array)[] | undefined
   /** Members to join: `host`, `host:port`, `[v6]:port`, `dns:name[:port]` or `srv:name`, or a function that returns such a list. Names are resolved again at each try, and tries never end. */
   readonly join?: string | readonly string[] | FindSeeds | undefined
-  /** For the first instance of a service: if `join` leads to no member for this long, the node becomes ready alone and keeps searching. Default: never. A node whose seeds are only itself and free ports on `localhost` is ready at once. */
+  /** For the first instance of a service: if `join` leads to no member for this long, the node becomes ready alone and keeps searching. Behind a partition, it can then [grant locks a second time](guarantees/partitions.md#what-no-design-can-tell-apart). Default: never. A node whose seeds are only itself and free ports on `localhost` is ready at once. */
   readonly aloneAfterMs?: number | undefined
   /** `'allow'` lets each side of a network partition grant locks and run jobs, so these can have two holders. Give all members the same value. Default: only one side does. */
   readonly splitBrain?: 'allow' | undefined

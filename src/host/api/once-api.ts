@@ -5,8 +5,8 @@ import type { Waiting } from './waiting-api.ts'
 /** Options of `claim`. */
 export interface ClaimOptions extends Waiting {
   /**
-   * `majority`: more than half of the cluster size. A number: so many members. Default: the members that can be reached.
-   * Outbound-only members do not count. See [what a quorum promises](guarantees/quorums.md).
+   * A further minimum: so many members must agree, beside the voters. Outbound-only members do not count. `majority` adds nothing, except
+   * [with `splitBrain: 'allow'`](guarantees/partitions.md#let-both-sides-go-on). Default: none.
    */
   readonly quorum?: number | 'majority' | undefined
   /**
@@ -19,9 +19,8 @@ export interface ClaimOptions extends Waiting {
 /** How a job keeps its key while it runs. */
 export interface LeaseOptions extends Pick<ClaimOptions, 'quorum'> {
   /**
-   * How long the key stays taken without a renewal: 1 second to a day, by default 30 seconds. If you set it or a
-   * `quorum`, and in every lock, a blocked or silent process keeps its key for at least half of this time. Choose more than twice the
-   * longest time for which it may block.
+   * How long the key stays taken without a renewal: 1 second to a day, by default 30 seconds. A blocked or
+   * silent process keeps its key for at least half of this time.
    */
   readonly leaseMs?: number | undefined
 }
@@ -39,16 +38,15 @@ export interface LockOptions extends LeaseOptions {
   /** How long to wait for the lock. With 0, the call only tries: of several tries at a free lock, one wins. Default 60 seconds. */
   readonly timeoutMs?: number | undefined
   /**
-   * The lock ends this long after it was granted, even if its holder goes on. Up to 31 days. It changes the default of
-   * `leaseMs` to twice this time, within 5 to 30 seconds. Set `leaseMs` too if the process may block for over 15 seconds.
-   * Default: no expiry.
+   * The lock ends this long after it was granted, even if its holder goes on. A blocked or silent holder keeps it for this
+   * whole time, unless you set a shorter `leaseMs`. Up to 31 days. Default: no expiry.
    */
   readonly ttlMs?: number | undefined
 }
 
 /** A lock that `acquire` has taken. With `await using`, the end of the block releases it. */
 export interface LockHandle extends AsyncDisposable {
-  /** The fencing token of this grant: an integer that is higher than that of each earlier grant of the key. It needs a `bigint` column. */
+  /** The [fencing token](guide/fencing.md) of this grant: an integer that is higher than that of each earlier grant of the key. It needs a `bigint` column. */
   readonly token: number
   /** Aborts when the lock expires or is lost, and when this node leaves or closes. */
   readonly signal: AbortSignal
@@ -84,7 +82,7 @@ export interface OnceOptions extends ClaimOptions, LeaseOptions {
 
 /** The argument of a job that `once`, `singleton` or `lock` runs. */
 export interface OnceRun {
-  /** The fencing token of this grant: an integer that is higher than that of each earlier grant of the key. It needs a `bigint` column. */
+  /** The [fencing token](guide/fencing.md) of this grant: an integer that is higher than that of each earlier grant of the key. It needs a `bigint` column. */
   readonly token: number
   /**
    * Aborts when this node leaves or closes, or loses the key. If a job has taken the signal and ends after it has aborted,
@@ -100,12 +98,11 @@ export type OnceResult<T> =
   | { readonly ran: false; readonly by: string | undefined }
 
 /**
- * Runs a job on one member, although all of them ask to run it. Two runs need [one of three causes](guarantees/jobs.md): a running
- * member that counts as failed or is not known yet, a holder that blocks or ignores its `signal`, or a crash. **In a partition each side runs it once**, since neither can
- * ask the other. A fixed [quorum](guarantees/quorums.md) prevents that.
+ * Runs a job on one member, although all of them ask to run it. That holds [in a partition](guarantees/partitions.md) too:
+ * the side without the voters waits or rejects. A second run needs [a crash, or a holder that loses its lease](guarantees/jobs.md).
  *
- * The key names the job and the time it is for, such as `report 2026-12-22`. Three members remember who took it, or all
- * members with a `quorum`. They pass that on when members join, leave or restart.
+ * The key names the job and the time it is for, such as `report 2026-12-22`. Up to five voters remember who took it.
+ * They pass that on when members join, leave or restart.
  */
 export interface NodeOnce {
   /**
@@ -151,11 +148,10 @@ export interface NodeOnce {
    * A distributed lock. Waits until no other critical section with this key runs, runs the callback, and resolves with its result.
    * The calls of one process run in their order. Rejects with `HEARSAY_TIMEOUT`: its `reason` is `busy` or `silent` if
    * the callback did not run, and `lost` if the lock was lost or expired while it ran. It is not reentrant. A key has up to
-   * 1000 characters. **In a partition each side has its own lock**, unless it has a
-   * [quorum](guarantees/locks.md).
+   * 1000 characters. [In a partition](guarantees/partitions.md), only one side gets it.
    * @example
-   * const token = await node.lock('refresh token', async () => 'a new token', { timeoutMs: 5000 })
-   * console.log(token)
+   * const rate = await node.lock('refresh rate', async () => 1.08, { timeoutMs: 5000 })
+   * console.log(rate)
    */
   readonly lock: <T>(
     key: string,

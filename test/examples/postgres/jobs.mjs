@@ -40,7 +40,7 @@ export const addToCart =
     }
     const query = (sql, values) => {
       pauseAt(sql.startsWith('UPDATE') ? 'before the write' : 'before the read')
-      return db.query(headers.unfenced ? sql.replace('fence = $3', '$3::int >= 0') : sql, values)
+      return db.query(headers.unfenced ? sql.replace('fence = $3', '$3::bigint >= 0') : sql, values)
     }
     try {
       await changeCart(node, { query }, 'ann', async (items) => {
