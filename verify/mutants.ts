@@ -18,6 +18,7 @@ import { progress } from '../bench/support/lines.ts'
 import { apiMutants } from './mutants/api-table.ts'
 import { bundleMutants, SOUND } from './mutants/build.ts'
 import { runTests } from './mutants/by-tests.ts'
+import { councilMutants } from './mutants/council-table.ts'
 import { deploymentMutants } from './mutants/deployments-table.ts'
 import { historyMutants } from './mutants/histories-table.ts'
 import { type Caught, hunt } from './mutants/hunt.ts'
@@ -43,7 +44,7 @@ const only = flags.text('only', '').split(',').filter(Boolean)
 const isQuick = flags.has('quick')
 const ofCore = isState ? [...stateMutants, ...(isQuick ? [] : testedStateMutants)] : mutants
 const table = isApi
-  ? [...apiMutants, ...jobMutants, ...deploymentMutants, ...historyMutants]
+  ? [...apiMutants, ...jobMutants, ...councilMutants, ...deploymentMutants, ...historyMutants]
   : ofCore
 const isCalled = ({ name, by }: Mutant, given: string) => name === given || by === given
 const wanted = table.filter((one) => only.length === 0 || only.some((name) => isCalled(one, name)))

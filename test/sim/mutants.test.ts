@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { allCheckers } from '../../src/sim/index.ts'
 import { apiMutants } from '../../verify/mutants/api-table.ts'
+import { councilMutants } from '../../verify/mutants/council-table.ts'
 import { deploymentMutants } from '../../verify/mutants/deployments-table.ts'
 import { historyMutants } from '../../verify/mutants/histories-table.ts'
 import { jobMutants } from '../../verify/mutants/jobs-table.ts'
@@ -15,7 +16,13 @@ import { FLAWS } from '../../verify/sim/proof/flaw.ts'
 
 const src = new URL('../../src/', import.meta.url)
 
-const ofApi = [...apiMutants, ...jobMutants, ...deploymentMutants, ...historyMutants]
+const ofApi = [
+  ...apiMutants,
+  ...jobMutants,
+  ...councilMutants,
+  ...deploymentMutants,
+  ...historyMutants,
+]
 const all = [...ofApi, ...mutants, ...stateMutants, ...testedStateMutants]
 
 for (const mutant of all) {

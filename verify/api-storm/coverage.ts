@@ -84,6 +84,7 @@ const CASES_MIN = {
   'one side goes on': 5,
   'one of two halves goes on': 5,
   'each side goes on if that is allowed': 1,
+  'key outlasts a change of the seats': 500,
   'token grows': 1000,
   'token grows against the clock': 20,
   'all members get keys after the faults': 100,

@@ -126,6 +126,7 @@ const OF_COUNCIL: readonly (readonly [FaultKind, readonly number[]])[] = [
   ['redeploy', [0, 1000]],
   ['scale-up', [0]],
   ['scale-down', [0]],
+  ['roll', [0, 4000]],
 ]
 
 /** The workloads that leave no call to wait for. */

@@ -17,24 +17,23 @@ export type Act = (peer: string) => readonly Promise<unknown>[]
 const LARGE = 'x'.repeat(20_000)
 const CHANGE = { key: 'client', how: 'add', hits: 1, windowMs: 1000 }
 const RUN = { key: 'job', run: 'run', holder: 'gone', address: 'departed', ttlMs: 1000 }
+const SEAT = { name: 'gone', process: '1.1', address: '10.0.9.9:7946', listedBy: 'a' }
+/** Its id is below that of each real term. */
+const TERM = { id: '0000000000 ', origin: '0000000000 ', seats: [SEAT] }
 
-/** Requests that only earlier releases, large clusters or rare races cause. */
+/** Requests that only large clusters or rare races cause. */
 const RARE_REQUESTS = {
   'hearsay:payload': ID,
   'hearsay:holds': ID + ID,
   'hearsay:keep': ID,
-  'hearsay:await-table': 'hearsay:once-rows',
+  'hearsay:await-table': 'hearsay:limit-rows',
   'hearsay:once-wait': { key: 'hearsay:lock lock' },
   'hearsay:once-turn': { key: 'hearsay:lock lock', isForAll: true },
-  'hearsay:once-voters': '',
-  'hearsay:once-progress': 'collect',
   'hearsay:key-storage': '',
-  'hearsay:once-run': 'run',
-  'hearsay:once-run-relay': RUN,
+  'hearsay:run': { about: RUN, relays: true },
   'hearsay:once-trustee': { put: [RUN], free: [RUN] },
   'hearsay:once-connected': 'hearsay:departed run',
-  'hearsay:once-holder': 'lock',
-  'hearsay:once-holder-json': '"lock"',
+  'hearsay:holder': { name: 'lock', termId: '' },
   'hearsay:remove': 'gone',
   'hearsay:readable': 'map\0{}',
   'hearsay:schedule-runs': [
@@ -51,6 +50,15 @@ const RARE_REQUESTS = {
   'hearsay limits': CHANGE,
   'hearsay limits moved': [CHANGE],
 }
+
+/** The steps of a change of the term, which a steady cluster takes only at its start. */
+const COUNCIL_QUESTIONS = [
+  { op: 'poll', doubts: true },
+  { op: 'promise', id: TERM.id },
+  { op: 'pull', since: 0 },
+  { op: 'push', rows: [RUN] },
+  { op: 'accept', next: TERM, token: 1 },
+]
 
 const ignore = () => {}
 
@@ -80,6 +88,9 @@ function messages(node: Node, work: () => Promise<string>): Act {
     node.request({}, 'work'),
     node.request(peer, 'fail'),
     ...Object.entries(RARE_REQUESTS).map(([name, payload]) => node.request(peer, name, payload)),
+    ...COUNCIL_QUESTIONS.map((one) =>
+      node.request(peer, 'hearsay:council', { term: TERM, ...one }),
+    ),
   ]
 }
 

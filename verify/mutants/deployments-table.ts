@@ -22,13 +22,13 @@ export const deploymentMutants: readonly Mutant[] = [
   {
     name: 'join-delays-keys',
     situation: { workloads: ['starts'], faults: SURGE },
-    defect: 'waits two seconds after each join before it asks for a key',
+    defect: 'waits two seconds after its join before it asks for a key',
     aim: 'time',
     patches: [
       {
-        file: 'host/coordination/leases/caller/settling.ts',
-        find: 'return this.#size !== undefined &&',
-        replace: 'return false &&',
+        file: 'host/coordination/leases/caller/leases.ts',
+        find: 'await this.#awaitTerm(call)',
+        replace: 'await pauses.pause(2000, call)',
       },
     ],
   },

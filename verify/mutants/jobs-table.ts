@@ -24,37 +24,6 @@ const rows: readonly Mutant[] = [
     ],
   },
   {
-    name: 'verdict-frees-lease',
-    situation: { workloads: ['singletons'], faults: [['partition', 5000, 40_000]] },
-    defect: 'frees a lease with a quorum when its holder counts as failed',
-    aim: 'duplicates',
-    patches: [
-      {
-        file: 'host/coordination/leases/protocol/claims.ts',
-        find: "'done' || isQuorumLease(claim)",
-        replace: "'done'",
-      },
-      {
-        file: 'host/coordination/leases/protocol/claims.ts',
-        find: ' && !claim.isFirm',
-        replace: '',
-      },
-    ],
-  },
-  {
-    name: 'half-is-a-majority',
-    situation: { workloads: ['quorums'], faults: [['halves', 6000, 15_000]], restMs: 0 },
-    defect: 'takes half of the members for a majority',
-    aim: 'partition',
-    patches: [
-      {
-        file: 'host/coordination/leases/caller/ballot.ts',
-        find: 'majorityOf(this.#size)',
-        replace: 'Math.ceil(this.#size / 2)',
-      },
-    ],
-  },
-  {
     name: 'signal-aborts-late',
     situation: { workloads: ['singletons'], faults: [['partition', 5000, 70_000]] },
     defect: 'aborts the signal after the lease has ended',
@@ -87,25 +56,6 @@ const rows: readonly Mutant[] = [
     ],
   },
   {
-    name: 'both-runs-go-on',
-    situation: { workloads: ['singletons'], faults: [['partition', 5000, 70_000]] },
-    defect: 'lets two runs continue after a partition',
-    aim: 'recovers',
-    patches: [
-      {
-        file: 'host/coordination/leases/caller/lease.ts',
-        find: '!mustYield(this.#parts.claim, rival)',
-        replace: 'true',
-      },
-      // Otherwise one lease still ends for lack of votes.
-      {
-        file: 'host/coordination/leases/caller/ballot.ts',
-        find: 'vote.claim.run === claim.run)',
-        replace: 'vote.claim.run === claim.run || (isRenewal && !claim.hasQuorum))',
-      },
-    ],
-  },
-  {
     name: 'vote-counts-as-run',
     situation: { workloads: ['jobs'], faults: [['partition', 5000, 20_000]] },
     defect: 'gives up for a run that has only votes',
@@ -113,8 +63,8 @@ const rows: readonly Mutant[] = [
     patches: [
       {
         file: 'host/coordination/leases/caller/attempt.ts',
-        find: 'return true\n    return hasBegun(rival)',
-        replace: 'return true\n    return true',
+        find: '(hasBegun(to) && this.#lives(to))',
+        replace: 'true',
       },
     ],
   },
@@ -143,32 +93,13 @@ const rows: readonly Mutant[] = [
   {
     name: 'lock-ignores-rivals',
     situation: { workloads: ['locks'], faults: [['redeploy', 8000, 0]] },
-    defect: 'takes a lock that its voters have refused',
+    defect: 'takes a lock that the seats have refused',
     aim: 'duplicates',
     patches: [
       {
         file: 'host/coordination/leases/caller/attempt.ts',
-        find: "if (!asksAgain) return { kind: 'lost', claim: verdict.to }",
-        replace: 'if (!asksAgain) return won(claim)',
-      },
-    ],
-  },
-  {
-    name: 'keys-stay-behind',
-    situation: {
-      workloads: ['jobs'],
-      faults: [
-        ['scale-up', 5000, 0],
-        ['scale-down', 9000, 0],
-      ],
-    },
-    defect: 'hands no key of a job over',
-    aim: 'duplicates',
-    patches: [
-      {
-        file: 'host/coordination/leases/voter/voter.ts',
-        find: 'get: (key) => this.#won(key)',
-        replace: 'get: () => undefined',
+        find: "if (verdict.kind === 'won')",
+        replace: "if (verdict.kind === 'won' || verdict.kind === 'lost')",
       },
     ],
   },

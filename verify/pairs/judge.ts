@@ -5,11 +5,12 @@
 
 import type { Fault, Strike } from './faults.ts'
 import { type Fleet, NEVER, type Process, REMOVAL_MS, timeOf } from './fleet.ts'
-import type { Call, Haste, Key } from './keys.ts'
+import { type Call, HANDLE_TTL_MS, type Haste, type Key } from './keys.ts'
 
 export const RULES = {
   overlap: 'two runs of a key at one time',
   repeat: 'a finished job ran again',
+  early: 'the key of a silent holder went on before its lease or ttlMs was over',
   token: 'a grant had no higher token than the one before',
   lost: 'a holder lost a key that it could have kept',
   late: 'a free key came late to a member that could go on',
@@ -66,6 +67,7 @@ export class Judge {
       const rivals = key.calls.filter((call) => !runs.slice(0, at + 1).includes(call))
       for (const rival of rivals) this.#checkExcluded(key, run, rival)
       this.#checkKept(key, run)
+      this.#checkSilence(key, run, runs[at + 1])
     }
     this.#checkTokens(key, runs)
     for (const call of key.calls) {
@@ -108,6 +110,15 @@ export class Judge {
     if (mayBeUnsent && harm !== 'paused' && freeMs <= Math.min(toMs, this.#overMs))
       return 'the holder had no quorum until its lease ended'
     return fleet.isWipedOut && by.stopMs <= toMs ? 'a crash of every copy' : undefined
+  }
+
+  /** A run renews after a third of its lease, so more than half remains when its host is lost. */
+  #checkSilence(key: Key, run: Call, next: Call | undefined): void {
+    const { by, beganMs, endedMs, hasHandle } = run
+    if (!by.isLost || next === undefined || beganMs > by.exitMs || endedMs < by.exitMs) return
+    const freeMs = hasHandle ? beganMs + HANDLE_TTL_MS : by.exitMs + this.#scene.leaseMs / 2
+    const what = `${by.id} is lost at ${timeOf(by.exitMs)}, and ${next.by.id} begins at ${timeOf(next.beganMs)}`
+    this.#expect('early', key, next.beganMs >= freeMs, what)
   }
 
   #checkTokens(key: Key, runs: readonly Call[]): void {

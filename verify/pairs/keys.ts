@@ -27,6 +27,8 @@ export interface Call {
   settledMs: number
   error?: Error
   readonly haste?: Haste | undefined
+  /** It uses `acquire` with `HANDLE_TTL_MS`. */
+  readonly hasHandle?: boolean
 }
 
 /** How a call gives up. A `timeoutMs` of 0 makes a try. */
@@ -47,6 +49,8 @@ const HASTES_MS = [0, 0, 0.5, 1, 2, 4, 15, 300]
 const FIRST_TTL_MS = 2000
 const TIMEOUT_MS = 300_000
 const TTL_MS = 3_600_000
+/** Outlasts each run, and four default leases. */
+export const HANDLE_TTL_MS = 120_000
 
 type Work = (by: Process) => Promise<void>
 type Run = (run: OnceRun) => Promise<void>
@@ -159,17 +163,17 @@ export class Keys {
     if (by !== undefined && fleet.isBlocked(by)) await fleet.sleep(by, 0)
     if (by === undefined || by.stopMs < NEVER) return
     const times = { beganMs: NEVER, abortedMs: NEVER, endedMs: NEVER, settledMs: NEVER }
-    const call: Call = { by, atMs: fleet.nowMs, haste, ...times }
+    const hasHandle = kind === 'lock' && this.#random.chance(0.3)
+    const call: Call = { by, atMs: fleet.nowMs, haste, hasHandle, ...times }
     calls.push(call)
     const run: Run = (grant) => this.#run(call, grant, work)
     const leaseMs = use === 'orphan' ? DEFAULT_LEASE_MS : this.#leaseMs
     const options = { leaseMs, ...this.#limitsOf(call) }
-    const ttlMs = use === 'held' && calls.length === 1 ? FIRST_TTL_MS : TTL_MS
+    const ttlMs = use === 'held' && calls.length === 1 ? FIRST_TTL_MS : HANDLE_TTL_MS
     try {
       if (kind === 'job') await by.node.once(name, run, { ttlMs: TTL_MS, ...options })
       else if (kind === 'singleton') await runSingleton(by.node, name, run, leaseMs)
-      else if (this.#random.chance(0.3))
-        await runWithHandle(by.node, name, run, { ttlMs, ...options })
+      else if (hasHandle) await runWithHandle(by.node, name, run, { ttlMs, ...options })
       else await by.node.lock(name, run, options)
     } catch (error) {
       call.error = error as Error
@@ -210,7 +214,7 @@ function runSingleton(node: Node, name: string, run: Run, leaseMs?: number): Pro
 
 async function runWithHandle(node: Node, name: string, run: Run, options: LockOptions) {
   await using lock = await node.acquire(name, options)
-  if (options.ttlMs !== TTL_MS) await lock.extend(TTL_MS)
+  if (options.ttlMs !== HANDLE_TTL_MS) await lock.extend(HANDLE_TTL_MS)
   await run(lock)
 }
 

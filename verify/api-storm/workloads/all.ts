@@ -20,6 +20,7 @@ import { copies } from './copies.ts'
 import { events } from './events.ts'
 import { handlers } from './handlers.ts'
 import { handles } from './handles.ts'
+import { handovers } from './handovers.ts'
 import { drawHistoryPlan, histories } from './histories.ts'
 import { jobs } from './jobs.ts'
 import { limits } from './limits.ts'
@@ -68,12 +69,13 @@ export const WORKLOADS: Readonly<Record<string, MakeWorkload>> = {
   handles,
   'slow-member': slowMember,
   histories,
+  handovers,
 }
 
 const OF_JOBS = ['jobs', 'singletons', 'locks', 'owners', 'limits', 'quorums', 'handles']
 const OF_DEPLOYMENTS = ['starts', 'handlers', 'long-runs', 'schedules', 'contention']
 const USUAL = Object.keys(WORKLOADS).filter(
-  (name) => ![...OF_DEPLOYMENTS, 'slow-member', 'histories'].includes(name),
+  (name) => ![...OF_DEPLOYMENTS, 'slow-member', 'histories', 'handovers'].includes(name),
 )
 
 /** The smaller groups have storms of their own, because steady traffic hides faults of idle connections. */
@@ -81,7 +83,7 @@ const GROUPS = {
   all: [drawSmallPlan, USUAL],
   messages: [drawSmallPlan, USUAL.filter((name) => ![...OF_JOBS, 'presence'].includes(name))],
   jobs: [drawSmallPlan, [...OF_JOBS, 'paths']],
-  council: [drawCouncilPlan, ['jobs', 'singletons', 'locks', 'quorums', 'handles']],
+  council: [drawCouncilPlan, ['jobs', 'singletons', 'locks', 'quorums', 'handles', 'handovers']],
   large: [drawLargePlan, WITHOUT_CALLS],
   wide: [drawWidePlan, USUAL],
   flood: [drawFlood, ['members', 'relays']],
