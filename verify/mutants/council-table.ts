@@ -8,6 +8,8 @@ type Row = Omit<Mutant, 'patches'> & Patch
 const HALVES = { workloads: ['quorums'], faults: [['halves', 6000, 15_000]], restMs: 0 } as const
 const SPLIT = { workloads: ['singletons'], faults: [['partition', 5000, 70_000]] } as const
 const ROLL = [['roll', 8000, 4000]] as const
+/** Members without a seat hear of no claim or token but their own. */
+const ONE_SEAT = ['service', 'worker', 'worker'] as const
 const CLOCKS = [
   ['clock', 1000, 0],
   ['clock', 4000, 0],
@@ -61,7 +63,7 @@ const rows: readonly Row[] = [
   },
   {
     name: 'promised-seat-votes',
-    situation: { workloads: ['handovers'], faults: ROLL, nodes: 3, delayMs: 20 },
+    situation: { workloads: ['handovers'], faults: ROLL, nodes: 3, roles: ONE_SEAT, delayMs: 20 },
     defect: 'counts the vote of a seat that has promised a later term',
     aim: 'duplicates',
     file: 'council/council.ts',
@@ -88,7 +90,7 @@ const rows: readonly Row[] = [
   },
   {
     name: 'any-token-gets-a-vote',
-    situation: { workloads: ['locks'], faults: CLOCKS },
+    situation: { workloads: ['handles'], faults: CLOCKS, nodes: 6, roles: ONE_SEAT },
     defect: 'votes for a token below the last one of the key',
     aim: 'order',
     file: 'council/tokens.ts',
@@ -126,7 +128,7 @@ const rows: readonly Row[] = [
     name: 'name-settles-nothing',
     situation: { workloads: ['locks'], faults: [['move', 5000, 0]], nodes: 2 },
     defect: 'waits for a lost seat that the name no longer lists',
-    aim: 'recovers',
+    aim: 'settles',
     file: 'council/listing.ts',
     find: 'return this.#answeredMs >= sinceMs + DELISTED_MS',
     replace: 'return false',
