@@ -4,6 +4,8 @@
 // cluster which started with outdated names recovers. Each seed is passed on as soon as it is
 // resolved, and has a time limit. A loopback seed without a port stands for all ports from 7946 to
 // 7965, in which nodes on one machine find theirs.
+// A join takes what it can get. The council reads a missing address as the end of a process, so its exact
+// look-ups give the whole list as it is now, or fail.
 
 import { BoundedMap } from '../core/base/bounded-map.ts'
 import { Address, type JoinTarget, LIST_ITEMS_MAX } from '../core/index.ts'
@@ -31,6 +33,8 @@ const SLOW_NAME_MS = 2_000
 const PREFIX = /^(dns:|srv:(?!\d+$))/
 /** Addresses used of one name, so that a wrong name does not make us dial thousands of hosts. */
 const ADDRESSES_MAX = 256
+/** An exact look-up fails beyond this many addresses of one seed. */
+const EXACT_ADDRESSES_MAX = 16_384
 /** Seeds whose last addresses are remembered. */
 const REMEMBERED_MAX = LIST_ITEMS_MAX
 
@@ -57,8 +61,11 @@ export interface ResolverOptions {
 
 /** Creates the resolver for a socket that reaches one family or both. */
 export function seedResolver(options: ResolverOptions): ResolveSeeds {
-  const seeds = new SeedNames(options)
-  return seeds.resolve
+  const shared = { ...options, names: options.names ?? systemNames() }
+  const forJoins = new SeedNames(shared, false)
+  // The joins report the faults of the seeds, and choose the advertised address.
+  const exact = new SeedNames({ ...shared, logger: undefined, onAddresses: undefined }, true)
+  return (seeds, how) => (how?.isExact ? exact : forJoins).resolve(seeds, how)
 }
 
 const SEED_FORMS = 'host, host:port, [v6]:port, srv:name or dns:name[:port] expected'
@@ -89,11 +96,26 @@ function isBlank(entry: unknown): boolean {
   return entry === undefined || entry === null || (typeof entry === 'string' && entry.trim() === '')
 }
 
+interface Source {
+  readonly names: NameService
+  readonly isExact: boolean
+}
+
+/** Cuts a long list for a join. Throws if an exact list is too long. */
+function bounded<T>(list: readonly T[], { isExact }: Source): readonly T[] {
+  if (!isExact) return list.slice(0, ADDRESSES_MAX)
+  if (list.length <= EXACT_ADDRESSES_MAX) return list
+  throw new Error(`it lists ${list.length} addresses, and the limit is ${EXACT_ADDRESSES_MAX}`)
+}
+
 /** Returns the valid seeds of a list, and the problem of the first invalid one. */
-function sortOut(entries: readonly unknown[]) {
+function sortOut(entries: readonly unknown[], source: Source) {
   const seeds: string[] = []
   let problem: string | undefined
-  for (const entry of entries.filter((one) => !isBlank(one)).slice(0, ADDRESSES_MAX)) {
+  for (const entry of bounded(
+    entries.filter((one) => !isBlank(one)),
+    source,
+  )) {
     if (typeof entry !== 'string')
       problem ??= `a list of strings expected, but it has ${show(entry)}`
     else if (seedProblem(entry.trim()) === undefined) seeds.push(entry.trim())
@@ -118,7 +140,7 @@ const isFound = (answer: Answer): answer is readonly JoinTarget[] => !('reason' 
 
 class SeedNames {
   readonly #options: ResolverOptions
-  readonly #names: NameService
+  readonly #source: Source
   /** Running look-ups; a later round waits for them instead of asking twice. */
   readonly #pending = new Map<string, Promise<Answer>>()
   /** The last addresses of each seed, which are used while the name servers fail. */
@@ -129,9 +151,9 @@ class SeedNames {
   /** The problem of the first invalid seed in the function's last result. */
   #entryProblem: string | undefined
 
-  constructor(options: ResolverOptions) {
+  constructor(options: ResolverOptions & Pick<Source, 'names'>, isExact: boolean) {
     this.#options = options
-    this.#names = options.names ?? systemNames()
+    this.#source = { names: options.names, isExact }
   }
 
   readonly resolve: ResolveSeeds = async (seeds, { onTargets, signal } = {}) => {
@@ -157,7 +179,7 @@ class SeedNames {
   #cancelWith(signal: AbortSignal | undefined): void {
     if (signal === undefined || signal === this.#signal) return
     this.#signal = signal
-    signal.addEventListener('abort', () => this.#names.cancel?.(), { once: true })
+    signal.addEventListener('abort', () => this.#source.names.cancel?.(), { once: true })
   }
 
   #ask(seed: string): Promise<Answer> {
@@ -173,7 +195,9 @@ class SeedNames {
     const problem = find === undefined ? seedProblem(seed) : undefined
     if (problem !== undefined) return { seed, reason: 'syntax', detail: problem }
     try {
-      const found = await (find === undefined ? findAddresses(seed, this.#names) : this.#call(find))
+      const found = await (find === undefined
+        ? findAddresses(seed, this.#source)
+        : this.#call(find))
       await this.#options.onAddresses?.(seed, found)
       const answer = find !== undefined && found.length === 0 ? NO_SEEDS : this.#usable(seed, found)
       this.#remember(seed, answer)
@@ -203,17 +227,20 @@ class SeedNames {
   /** Resolves the valid seeds that the function returns. Rejects if it returns only invalid ones. */
   async #call(find: FindSeeds): Promise<readonly Address[]> {
     const { timeoutMs = TIMEOUT_MS, logger } = this.#options
-    const { seeds, problem } = sortOut(await callSeedFunction(find, timeoutMs))
+    const { seeds, problem } = sortOut(await callSeedFunction(find, timeoutMs), this.#source)
     if (problem !== undefined && seeds.length === 0) throw new Error(problem)
     if (problem !== undefined && problem !== this.#entryProblem)
       logger?.warn({ problem }, 'skips an invalid seed of the function in join; correct its source')
     this.#entryProblem = problem
-    return await gather(seeds.map((seed) => findAddresses(seed, this.#names)))
+    return await gather(
+      seeds.map((seed) => findAddresses(seed, this.#source)),
+      this.#source,
+    )
   }
 
   #remember(seed: string, answer: Answer): void {
     this.#remembered.delete(seed)
-    if (isFound(answer)) this.#remembered.set(seed, answer)
+    if (isFound(answer) && !this.#source.isExact) this.#remembered.set(seed, answer)
   }
 
   /** Returns the addresses of a seed that this node can dial, or why it can dial none. */
@@ -257,39 +284,47 @@ const otherFamily = (ipv6: boolean) =>
     ? 'it has only IPv4 addresses, but this node is bound to IPv6; bind :: to reach both'
     : 'it has only IPv6 addresses, but this node is bound to IPv4; bind :: to reach both'
 
-async function findAddresses(seed: string, names: NameService): Promise<readonly Address[]> {
+async function findAddresses(seed: string, source: Source): Promise<readonly Address[]> {
+  const { names } = source
   const { host = '', port } = endpointOf(seed) ?? {}
   const prefix = PREFIX.exec(seed)?.[0]
   const isDns = prefix === 'dns:'
   const ip = parseIp(host)
   if (ip !== undefined) return atPorts(ip, port)
   if (prefix === 'srv:' || (isDns && host.startsWith('_')))
-    return await findServices(host, port, names)
+    return await findServices(host, port, source)
   const texts = isDns ? await names.addresses(host) : await names.lookup(host)
-  return texts.flatMap((text) => atPorts(parseIp(text), port)).slice(0, ADDRESSES_MAX)
+  return bounded(
+    texts.flatMap((text) => atPorts(parseIp(text), port)),
+    source,
+  )
 }
 
 /** Resolves the targets of an SRV record. They have ports, but a port in the seed wins. */
 async function findServices(
   name: string,
   port: number | undefined,
-  names: NameService,
+  source: Source,
 ): Promise<readonly Address[]> {
-  const services = (await names.services(name)).slice(0, ADDRESSES_MAX)
+  const { names } = source
+  const services = bounded(await names.services(name), source)
   return await gather(
     services.map(async (service) => {
       const texts = await names.addresses(service.name)
       return texts.flatMap((text) => atPorts(parseIp(text), port ?? service.port))
     }),
+    source,
   )
 }
 
 /**
  * Joins the addresses of several names, without the names that fail or are slow. If all fail, it
- * rejects, with the failure of a server rather than an unknown name.
+ * rejects, with the failure of a server rather than an unknown name. An exact list may lack only
+ * unknown names.
  */
 async function gather(
   lookUps: readonly Promise<readonly Address[]>[],
+  source: Source,
 ): Promise<readonly Address[]> {
   if (lookUps.length === 0) return []
   const late = new Promise<readonly Address[]>((resolve) => {
@@ -298,8 +333,15 @@ async function gather(
   await Promise.any(lookUps).catch(({ errors }: AggregateError) => {
     throw errors.find((error) => !ABSENT.includes(codeOf(error))) ?? errors[0]
   })
-  const found = await Promise.all(lookUps.map((one) => Promise.race([one, late]).catch(() => [])))
-  return found.flat().slice(0, ADDRESSES_MAX)
+  const found = lookUps.map((one) =>
+    source.isExact ? one.catch(noneIfAbsent) : Promise.race([one, late]).catch(() => []),
+  )
+  return bounded((await Promise.all(found)).flat(), source)
+}
+
+function noneIfAbsent(error: unknown): readonly Address[] {
+  if (ABSENT.includes(codeOf(error))) return []
+  throw error
 }
 
 function atPorts(ip: Uint8Array | undefined, port: number | undefined): readonly Address[] {

@@ -254,3 +254,62 @@ test.each([
   expect(failures[0]?.detail).toContain(text)
   expect(failures[0]?.isAbsent).toBe(isAbsent)
 })
+
+const EXACT = { isExact: true }
+const hostsOf = (count: number) =>
+  Array.from({ length: count }, (_, at) => `10.1.${at >> 8}.${at & 255}`)
+const serverFailure = () => Promise.reject(Object.assign(new Error('down'), { code: 'ESERVFAIL' }))
+
+test.each([
+  ['fails', serverFailure],
+  ['is silent', never],
+])(
+  'an exact look-up gets no earlier addresses, and logs nothing, if the source %s',
+  async (_, outage) => {
+    const lines: string[] = []
+    const logger = { ...loggerInto([]), warn: () => void lines.push('warn') }
+    let list = async (): Promise<readonly string[]> => ['10.0.0.1']
+    const sources = { names: { ...names, addresses: () => list() }, findSeeds: () => list() }
+    const resolver = seedResolver({ ...sources, ipv6: false, logger, timeoutMs: 5 })
+    const seeds = ['dns:db.shop', FUNCTION_SEED]
+    await resolver(seeds)
+    expect((await resolver(seeds, EXACT)).targets).toHaveLength(1)
+    list = outage
+    const { targets, failures } = await resolver(seeds, EXACT)
+    expect([targets, lines]).toEqual([[], []])
+    expect(failures.map(({ seed, isAbsent }) => isAbsent ?? seed)).toEqual(seeds)
+    expect((await resolver(seeds)).targets).toHaveLength(1)
+  },
+)
+
+test.each(['dns:db.shop', 'srv:db.shop', FUNCTION_SEED])(
+  'an exact look-up of %s gives all addresses, and fails rather than cut them',
+  async (seed) => {
+    let hosts = hostsOf(2000)
+    const many: NameService = {
+      ...names,
+      addresses: async (name) => (name === 'db.shop' ? hosts : [name]),
+      services: async () => hosts.map((name) => ({ name, port: 7946 })),
+    }
+    const resolver = seedResolver({ ipv6: false, names: many, findSeeds: async () => hosts })
+    expect((await resolver([seed])).targets).toHaveLength(256)
+    expect((await resolver([seed], EXACT)).targets).toHaveLength(2000)
+    hosts = hostsOf(16_385)
+    expect(await resolver([seed], EXACT)).toEqual({
+      targets: [],
+      failures: [{ seed, reason: 'name', detail: expect.stringContaining('the limit is 16384') }],
+    })
+  },
+)
+
+test('an exact look-up of a service record omits an unknown target, and fails if a server fails for one', async () => {
+  const seeds = ['srv:_gossip._udp.shop']
+  expect((await seedResolver({ ipv6: false, names })(seeds, EXACT)).targets).toHaveLength(1)
+  const addresses = (name: string) => (name === 'gone.shop' ? serverFailure() : find(name))
+  expect(await seedResolver({ ipv6: false, names: { ...names, addresses } })(seeds, EXACT)).toEqual(
+    {
+      targets: [],
+      failures: [{ seed: seeds[0], reason: 'name', detail: 'the resolver returned ESERVFAIL' }],
+    },
+  )
+})
