@@ -98,7 +98,7 @@ export function row(name: string, differs: Partial<MemberView> = {}): MemberView
     versions: Uint8Array.of(1, 5, 2, 0, 0, 0),
     sinceMs: 1_000_000,
     hearsay: true,
-    version: 14,
+    version: 15,
     rttMs: undefined,
     phi: undefined,
     seenMs: undefined,

@@ -122,7 +122,7 @@ function row(name: string, address: Address): MemberView {
     versions: NO_BYTES,
     sinceMs: 0,
     hearsay: true,
-    version: 14,
+    version: 15,
     rttMs: undefined,
     phi: undefined,
     seenMs: undefined,

@@ -42,7 +42,7 @@ function viewOf(name: string, status: Status, incarnation: number, address = the
     versions: Uint8Array.of(1, 5, 2, 0, 0, 0),
     sinceMs: 0,
     hearsay: true,
-    version: 14,
+    version: 15,
     rttMs: undefined,
     phi: undefined,
     seenMs: undefined,
