@@ -6,7 +6,7 @@ groups:
         expr: max by (job) (increase(hearsay_failures_total[10m])) > 0
         labels: { severity: warning }
         annotations:
-          summary: "A member has gone without leaving: `hearsay why NAME` says why. If it will not return, run `hearsay remove NAME` once, at any member."
+          summary: "A member has gone without leaving: `hearsay why NAME` says why. Only if you have seen on its host that it has stopped for good, run `hearsay remove NAME` at any member."
       # A process that has called `leave()` may still be scraped while it finishes its work.
       - alert: HearsaySplit
         expr: >
@@ -73,6 +73,18 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "A scheduled run was cut off and has not finished: the log names the job. Run it by hand, and consider `takeOver`."
+      # A name or function in `join` settles a lost host within two minutes.
+      - alert: HearsayCouncilBlocked
+        expr: hearsay_council_blocked == 1 unless ignoring (cause) hearsay_leaving == 1
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: >-
+            Locks and jobs wait, because the council cannot decide:
+            {{ if eq $labels.cause "absent" }}voters have fallen silent. `hearsay doctor` at this member names them.
+            Only if you have seen on their hosts that they have stopped for good, run `hearsay remove NAME...` here.
+            {{- else if eq $labels.cause "outdated" }}a member runs release 0.10.0, so complete the upgrade.
+            {{- else }}`hearsay doctor` at this member explains the cause `{{ $labels.cause }}`.{{ end }}
       - alert: HearsayNoQuorum
         expr: hearsay_jobs_without_quorum > 0 unless hearsay_leaving == 1
         for: 5m

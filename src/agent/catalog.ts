@@ -121,9 +121,9 @@ export const commandRows: readonly CommandRow[] = [
   },
   {
     name: 'remove',
-    args: '<name>',
-    summary: 'delete a failed or left member from the tables of all reachable members',
-    examples: ['hearsay remove worker-1', 'hearsay remove worker-1 --dry-run'],
+    args: '<names...>',
+    summary: 'forget members that have stopped for good; check on their hosts first',
+    examples: ['hearsay remove worker-1', 'hearsay remove worker-1 worker-2 --dry-run'],
     flags: [{ flags: '--local', help: 'remove it at this agent only' }],
     takes: ['output', 'agent', 'confirm', 'dry-run'],
     load: async () => (await import('./commands/remove.ts')).remove,

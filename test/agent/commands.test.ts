@@ -179,12 +179,24 @@ test('remove asks for confirmation, and exits with 1 for an alive and 6 for an u
   expect(agent.world.rowByName.has('dan')).toBe(false)
 })
 
+test('remove takes several names, warns before it asks, and removes none if one is alive', async () => {
+  await using agent = await startAmongOthers()
+  expect((await agent.ask('remove dan bob --yes')).exit).toBe(1)
+  expect(agent.world.rowByName.has('dan')).toBe(true)
+  expect(await agent.ask('remove dan eve --local', { answer: 'y' })).toMatchObject({
+    out: 'removed dan at this agent only\nremoved eve at this agent only\n',
+    err: expect.stringContaining('check on its host that it has stopped for good'),
+  })
+})
+
 test('remove accepts the names in kv stats that are not in the member table', async () => {
   await using agent = await startAmongOthers()
   agent.world.state.waitingFor = ['dan', "ghost's"]
   const { out, err } = await agent.ask('kv stats', terminal)
   expect(out).toMatch(/^absent +2 +Absent members/m)
-  expect(err).toContain("dan and ghost's; if one will not return: hearsay remove dan")
+  expect(err).toContain(
+    "dan and ghost's; only if you have seen on its host that it has stopped for good: hearsay remove dan",
+  )
   expect((await agent.ask('kv stats -o name')).out).toBe("dan\nghost's\n")
   const asked = await agent.ask(['remove', "ghost's", '--dry-run'])
   expect(asked.out).toBe("would remove ghost's, which is absent, and still counts for majorities\n")

@@ -16,14 +16,19 @@ const remove = (cluster: SimCluster, at: string, name: string) =>
   cluster.complete(removeEverywhere(cluster.node(at), name))
 
 test('the majority returns at every member after removals at one', async () => {
-  await using cluster = await withFailed(6, 'n4', 'n5', 'n6')
-  const claim = (at: string) => cluster.complete(cluster.node(at).claim(at, { quorum: 'majority' }))
-  await expect(claim('n3')).rejects.toMatchObject({ code: 'HEARSAY_NO_QUORUM' })
-  for (const name of ['n4', 'n5', 'n6']) {
-    expect((await remove(cluster, 'n1', name)).removed).toEqual(['n1', 'n2', 'n3'])
+  await using cluster = await simCluster({ nodes: 6, seeds: 'fixed', options: { logger: false } })
+  await cluster.run(70_000)
+  const lost = ['n1', 'n2', 'n3', 'n4']
+  cluster.partition(lost)
+  for (const name of lost) cluster.kill(name)
+  await cluster.run(60_000)
+  const claim = (at: string) => cluster.complete(cluster.node(at).claim(at))
+  await expect(claim('n6')).rejects.toMatchObject({ code: 'HEARSAY_NO_QUORUM' })
+  for (const name of lost) {
+    expect((await remove(cluster, 'n5', name)).removed).toEqual(['n5', 'n6'])
   }
   await cluster.run(60_000)
-  for (const at of ['n1', 'n2', 'n3']) {
+  for (const at of ['n5', 'n6']) {
     expect(cluster.node(at).members({ status: 'failed' })).toEqual([])
     expect(await claim(at)).toBe(true)
   }

@@ -74,7 +74,7 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
     once: (cluster) => [cluster.crash('n3'), serve(cluster.start('n4'))],
   },
   'a partition': {
-    fires: ['MemberFailed', 'Split', 'NoQuorum'],
+    fires: ['MemberFailed', 'Split', 'NoQuorum', 'CouncilBlocked'],
     once: (cluster) => cluster.partition(['n3']),
   },
   'blocked TCP': {

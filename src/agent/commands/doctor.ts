@@ -67,7 +67,7 @@ function printFindings(
     const [label, shade] = LABELS[severity]
     const head = `${print.paint(shade, label.padEnd(10))} ${visible(check).padEnd(12)}`
     print.line(`${head} ${visible(message, 1000)}`)
-    const step = `→ ${visible(fix, 1000)}${page === undefined ? '' : ` (${visible(page)})`}`
+    const step = `→ ${visible(fix, 4000)}${page === undefined ? '' : ` (${visible(page)})`}`
     if (fix !== '') print.line(`${' '.repeat(24)}${print.paint('dim', step)}`)
   }
   const bad = findings.filter((one) => one.severity === 'error' || one.severity === 'warning')

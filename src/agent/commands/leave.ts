@@ -1,6 +1,7 @@
 // `hearsay leave [NAME]`: asks an agent on this machine to leave the cluster and exit. For a
 // member on another machine, run the command there.
 
+import { removalAdvice } from '../../host/base/removal-advice.ts'
 import { clientOf } from '../chosen-agent.ts'
 import type { AgentClient } from '../client.ts'
 import type { CommandContext, RunCommand } from '../command.ts'
@@ -40,6 +41,6 @@ function clientFor(context: CommandContext): AgentClient {
   throw new CommandError(
     exits.unknown,
     `this user has no agent called ${visible(name)} on this machine`,
-    `run hearsay leave on its own machine; if it has failed: hearsay remove ${pasted(name)}`,
+    `run hearsay leave on its own machine; ${removalAdvice([pasted(name)])}`,
   )
 }

@@ -9,7 +9,8 @@ import { listed, visible } from '../terminal/text.ts'
 import { ageText } from '../terminal/time.ts'
 import { broken, warning } from './findings.ts'
 
-const FIX = 'start members that accept connections, or remove failed ones with `hearsay remove`'
+const FIX =
+  'fix the finding "council" first; without it, check the network, and start as many members as a numeric quorum asks for'
 const LOCK_FIX =
   'find out what the section on the holder waits for; if it hangs, restart that process to free the lock, and give the lock a ttlMs'
 /** Half of the time after which a call gives up by default. */

@@ -6,6 +6,7 @@ import { withOffers } from '../../core/index.ts'
 import { META_BYTES_MAX } from '../../core/wire/index.ts'
 import type { Member } from '../../host/api/event-api.ts'
 import { differInFamily } from '../../host/base/address-families.ts'
+import { removalAdvice } from '../../host/base/removal-advice.ts'
 import { LABEL_CAUTION } from '../../node/label-advice.ts'
 import { metricOf } from '../http/agent-side.ts'
 import type { Finding } from '../http/shapes.ts'
@@ -66,7 +67,7 @@ function statuses({ self, members }: AgentFacts): readonly Symptom[] {
   const shown = (names: readonly string[]) => listed(names.map((name) => visible(name)))
   const findings: Finding[] = []
   if (failed.length > 0) {
-    const fix = `hearsay why ${pasted(failed[0] ?? '')}; if it will not return: hearsay remove ${pasted(failed[0] ?? '')}`
+    const fix = `hearsay why ${pasted(failed[0] ?? '')}; ${removalAdvice([pasted(failed[0] ?? '')])}`
     findings.push(warning('members', `failed: ${shown(failed)}`, fix))
   }
   if (suspect.length > 0) {

@@ -2,6 +2,7 @@
 
 import { STATE_BYTES_HELD_MAX, STATE_KEYS_HELD_MAX } from '../../core/wire/state-limits.ts'
 import type { Member } from '../../host/api/event-api.ts'
+import { removalAdvice } from '../../host/base/removal-advice.ts'
 import { countedFaults } from '../../host/reports/faults/fault-table.ts'
 import { metricOf } from '../http/agent-side.ts'
 import type { Finding } from '../http/shapes.ts'
@@ -66,7 +67,7 @@ function waiting({ metrics, members, waitingFor }: StateFacts): readonly Finding
   const names = new Set(members.map(({ name }) => name))
   const unknown = waitingFor.filter((name) => !names.has(name))
   if (!isMost && unknown.length === 0) return []
-  const fix = `if it will not return: hearsay remove ${pasted(unknown[0] ?? first)}; hearsay kv stats -o name lists all of them`
+  const fix = `hearsay kv stats -o name lists all of them; ${removalAdvice([pasted(unknown[0] ?? first)])}`
   const shown = (some: readonly string[]) => listed(some.map((name) => visible(name)))
   if (isMost) {
     const message = `majorities fail and tombstones are kept, because half of the members or more are absent: ${shown(waitingFor)}`

@@ -41,6 +41,8 @@ export const activityGroups: readonly MetricGroup[] = [
   {
     title: 'Faults',
     words: {
+      council_blocked:
+        '1 while the council cannot decide at this member, else absent. The label `cause` is `absent`, `unheard`, `seeds`, `no-listing`, `only-leaves` or `outdated`.',
       faults_total:
         'Faults on this member that alert when they go on. The label `fault` is the name of the finding in `doctor`.',
     },

@@ -71,6 +71,12 @@ const identityRows: readonly OptionRow[] = [
     'never',
   ),
   row(
+    'splitBrain',
+    choice('allow'),
+    'Let each side of a partition grant locks and jobs. Agents vote too, so set it on all members or on none.',
+    'one holder',
+  ),
+  row(
     'tags',
     { kind: 'pairs' },
     'Metadata of this member that all other members see.',

@@ -110,6 +110,7 @@ export function nodeOptionsOf(settings: Settings): NodeOptions {
     keyring: settings.keyring.length > 0 ? settings.keyring : undefined,
     join,
     aloneAfterMs: numberOf(byKey, 'aloneAfter'),
+    splitBrain: textOf(byKey, 'splitBrain') === 'allow' ? 'allow' : undefined,
     tags: pairsOf(byKey, 'tags'),
     profile: profile === 'wan' || profile === 'local' || profile === 'lan' ? profile : undefined,
     application: application === 'serf' || application === 'memberlist' ? application : undefined,

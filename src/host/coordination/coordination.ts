@@ -14,6 +14,7 @@ import type { Links } from '../network/links/links.ts'
 import type { Faults } from '../reports/faults/faults.ts'
 import { Attendance, processIdOf } from './council/attendance.ts'
 import { Council, type CouncilParts } from './council/council.ts'
+import { reportOf } from './council/council-report.ts'
 import { Tokens } from './council/tokens.ts'
 import { Roster } from './hand-over/roster.ts'
 import type { TableHost } from './hand-over/table.ts'
@@ -95,6 +96,7 @@ export class Coordination implements Part {
     })
     const leases = makeLeases(this.tables.host, parts)
     paths.onChange((name) => leases.voter.memberChanged(name, false))
+    activity.council = () => reportOf(leases.council, parts.allowsSplit)
     activity.jobs.stalls = () => leases.stalls.list()
     const locks = new Locks(leases)
     activity.locks = locks

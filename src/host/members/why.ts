@@ -4,6 +4,7 @@
 
 import type { Evidence, Millis } from '../../core/index.ts'
 import type { Member, Why } from '../api/event-api.ts'
+import { removalAdvice } from '../base/removal-advice.ts'
 import { SLOW_FIX, SLOWED_CALLS } from '../base/slow-texts.ts'
 import { protocolsOf } from '../network/links/path-log.ts'
 import type { PathFault } from '../network/links/paths.ts'
@@ -219,17 +220,16 @@ const CAUSE: Readonly<Record<EvidenceOf<'stream'>['outcome'], string>> = {
 
 function nextStep(member: Member, evidence: readonly Evidence[]): string {
   const stream = lastStream(evidence)
-  const remove = `hearsay remove ${member.name}`
   if (stream === undefined && evidence.at(-1)?.kind === 'told-dead') {
     const by = evidence.at(-1)?.by
     return `Next: run hearsay why ${member.name} on the machine of ${by}, which has the evidence.`
   }
   if (stream?.outcome === 'refused') {
-    return `Next: check its exit code and its log, then restart it. Only if it will never return: ${remove}`
+    return `Next: check its exit code and its log, then restart it. Only if it will never return: hearsay remove ${member.name}`
   }
   if (stream?.outcome === 'silent') {
     return `Next: check its log, CPU and memory on its host. If it does not recover, restart it.`
   }
   if (stream?.outcome === 'answered') return `Next: allow UDP to and from ${member.address}.`
-  return `Next: check whether this host can reach ${member.address} by TCP and UDP. If it will never return: ${remove}`
+  return `Next: check whether this host can reach ${member.address} by TCP and UDP. It may still run, so ${removalAdvice([member.name])}`
 }

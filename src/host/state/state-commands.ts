@@ -46,7 +46,8 @@ export interface StateCommandsParts {
 const WAIT_MS = 5000
 /** Each deployment rejects some writes with these. */
 const ENDS: readonly unknown[] = ['HEARSAY_LEFT', 'HEARSAY_CLOSED']
-const REMOVE_HINT = '; failed members still count: remove those that will not return'
+const REMOVE_HINT =
+  '; failed members still count: remove one only if you have seen on its host that it has stopped for good'
 
 export class StateCommands implements StateAsker {
   readonly #parts: StateCommandsParts

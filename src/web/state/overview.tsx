@@ -96,7 +96,8 @@ function Waiting({ stats }: { readonly stats: StateStatsJson }) {
       <h2>Deleted keys wait for absent members</h2>
       <p class="lead">
         A member that returns must not bring deleted keys back, so they are remembered until then,
-        by default for at most a day. Remove a member that will not return:
+        by default for at most a day. Remove a member only if you have seen on its host that it has
+        stopped for good:
       </p>
       <ul class="troubles next">
         {waitingFor.slice(0, NAMES_MAX).map((name) => (

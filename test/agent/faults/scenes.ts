@@ -300,6 +300,16 @@ export const SCENES: Readonly<Record<Fault, Scene>> = {
       return { step: () => n2.channel('mail').send('n3', ''), end: () => cluster.heal() }
     },
   },
+  council: {
+    finding: /cannot decide, so locks and jobs wait on n1/,
+    alsoFires: ['MemberFailed', 'Split'],
+    steps: 4,
+    async begin({ cluster }) {
+      await cluster.run(70_000)
+      cluster.partition(['n1'])
+      return { end: () => cluster.heal() }
+    },
+  },
   jobs: {
     finding: /no quorum: .*mailer \(3 of 4 votes on n3\)/,
     begin({ cluster, n3 }) {

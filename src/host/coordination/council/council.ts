@@ -118,9 +118,12 @@ export class Council {
 
   /** Why calls find no quorum, with the next step; undefined if that is unknown. */
   get problem(): string | undefined {
+    return this.cause && obstacleText(this.cause)
+  }
+
+  get cause(): Obstacle | undefined {
     const { outdated } = this.#parts.attendance
-    if (outdated.size > 0) return obstacleText({ kind: 'outdated', names: [...outdated] })
-    return this.obstacle && obstacleText(this.obstacle)
+    return outdated.size > 0 ? { kind: 'outdated', names: [...outdated] } : this.obstacle
   }
 
   /** The living seats, the first for this key in front. That seat orders the calls for the key. */

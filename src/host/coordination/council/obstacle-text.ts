@@ -1,9 +1,12 @@
 // Says why the council cannot decide, and what ends that. Errors, the log and `doctor` share these texts.
 // A member cannot tell a lost host from a partition, so no advice here may be followed without looking.
 
+import { removalAdvice } from '../../base/removal-advice.ts'
 import type { Obstacle } from './roll-call-rule.ts'
 
 const NAMES_SHOWN = 5
+/** If more members are missing, the next advice names the rest. */
+const REMOVED_MAX = 20
 
 export function obstacleText(obstacle: Obstacle): string {
   switch (obstacle.kind) {
@@ -27,12 +30,8 @@ export function obstacleText(obstacle: Obstacle): string {
 }
 
 function absentAdvice({ names, isComplete }: Extract<Obstacle, { kind: 'absent' }>): string {
-  const command = names
-    .slice(0, NAMES_SHOWN)
-    .map((name) => `hearsay remove ${name}`)
-    .join('; ')
   const itself = isComplete ? 'Work goes on about a minute after join stops listing it. ' : ''
-  return `${itself}Only if you have seen on its host that it has stopped for good: ${command}`
+  return `${itself}To go on at once, and ${removalAdvice(names.slice(0, REMOVED_MAX))}`
 }
 
 function shown(names: readonly string[]): string {

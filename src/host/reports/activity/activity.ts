@@ -9,7 +9,7 @@ import type { Faults } from '../faults/faults.ts'
 import { Jobs } from './jobs.ts'
 import { byAge, type LockReads, seriesNames, totalsOf } from './locks.ts'
 import { Calls, NAMES_MAX, Rows } from './rows.ts'
-import type { DiskReport, LinkReads, SlowMember } from './sources.ts'
+import type { CouncilReport, DiskReport, LinkReads, SlowMember } from './sources.ts'
 
 /** The property of a node that holds its activity. All copies of the package share the symbol. */
 export const ACTIVITY: unique symbol = Symbol.for('hearsay.activity')
@@ -40,6 +40,7 @@ export class Activity {
   /** For locks that only have timeouts, which must not take the series of held ones. */
   readonly seriesOfTimeout: (name: string) => string
   slowMembers: () => readonly SlowMember[] = () => []
+  council: () => CouncilReport = () => ({ seats: [], allowsSplit: false })
   readonly disk: ActivityParts['disk']
   readonly #clock: Clock
   readonly #startMs: Millis
@@ -132,6 +133,7 @@ export class Activity {
         (job) => matches(job) || runs.items.some(({ name }) => name === job.name),
       ),
       stalls: [...this.jobs.stalls()],
+      council: this.council(),
       running: runs.items.map(({ startMs, ...run }) => ({ ...run, forMs: nowMs - startMs })),
       moreRunning: runs.hasMore,
       locks: locks.sort(byAge).slice(0, NAMES_MAX),

@@ -1,4 +1,4 @@
-// The facts that a member's report takes from other parts: its links, slow members and disk.
+// The facts that a member's report takes from other parts: its links, slow members, council and disk.
 
 import type { Millis } from '../../../core/index.ts'
 
@@ -14,6 +14,14 @@ export interface SlowMember {
   readonly name: string
   /** The usual length of its blocks. */
   readonly blockMs: Millis
+}
+
+export interface CouncilReport {
+  /** The names of the seats; empty before the first term. */
+  readonly seats: string[]
+  readonly allowsSplit: boolean
+  /** Why it cannot decide, the members or addresses concerned, and both in words with the next step. */
+  readonly obstacle?: { readonly cause: string; readonly names: string[]; readonly text: string }
 }
 
 /** The unreadable part of a state file, and its whole size. */

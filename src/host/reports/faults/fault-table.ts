@@ -140,7 +140,7 @@ const counted = {
   },
   acks: {
     says: 'a write got fewer acknowledgements than it asked for',
-    fix: 'compare acks with hearsay members, and remove failed members that will not return',
+    fix: 'compare acks with hearsay members; failed members still count, and the finding "members" has the next step',
     metrics: [],
     alerts: [LASTING],
     page: 'troubleshooting/values.md',
@@ -266,11 +266,17 @@ export const conditions = {
     },
     page: 'troubleshooting/requests.md#a-broken-path',
   },
+  council: {
+    says: 'the council cannot decide, so locks and jobs wait',
+    metrics: ['council_blocked'],
+    alerts: ['HearsayCouncilBlocked'],
+    page: 'troubleshooting/jobs.md#a-lost-majority',
+  },
   jobs: {
     says: 'a job, singleton or lock gets too few votes',
     metrics: ['jobs_without_quorum'],
     alerts: ['HearsayNoQuorum'],
-    page: 'troubleshooting/jobs.md#a-lost-majority',
+    page: 'troubleshooting/jobs.md#a-job-never-ran',
   },
   locks: {
     says: 'a lock stays held while other calls wait or fail',

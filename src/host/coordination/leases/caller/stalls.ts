@@ -31,7 +31,7 @@ export class Stalls {
   }
 
   note(call: Call, outcome: Outcome): void {
-    if (outcome.kind === 'too-few') this.#add(jobNameOf(call.kind, call.name), outcome)
+    if (outcome.kind === 'too-few') this.#add(call, outcome)
     else if (outcome.kind === 'won' && this.#rows.size > 0)
       this.#rows.delete(jobNameOf(call.kind, call.name))
   }
@@ -45,14 +45,17 @@ export class Stalls {
     return rows.filter(lasts).map(({ stall }) => stall)
   }
 
-  #add(name: string, { reached, needed, why }: NoQuorum): void {
+  #add(call: Call, { reached, needed, why }: NoQuorum): void {
+    const name = jobNameOf(call.kind, call.name)
     const { clock, roster } = this.#host
     const nowMs = clock.now()
     const stall = { name, reached, needed }
     const living = roster.names.size
     const fields = { job: name, why: noQuorumText({ reached, needed, why }) }
     warnEachMinute(this.#host, fields, 'a job lacks its quorum, and does not run', name)
-    const untilMs = nowMs + (living < needed ? KEPT_MS : MINUTE_MS)
+    // The council reports its own obstacles for as long as they last.
+    const lacksMembers = typeof call.quorum === 'number' && living < call.quorum
+    const untilMs = nowMs + (lacksMembers ? KEPT_MS : MINUTE_MS)
     this.#rows.setEvicting(name, { stall, untilMs, living, size: roster.size }, nowMs)
   }
 }
