@@ -57,10 +57,13 @@ export class Lane {
   }
 
   async #form(program: Program): Promise<Cluster> {
-    const { index, flags, stalls } = this.#parts
+    const { index, flags, rows, stalls } = this.#parts
+    const hosts = rows[0]?.hosts
+    const size = hosts === undefined ? CLUSTER_SIZE : 0
     const lane = program === serf ? SERF_LANE + index : index
-    const net = await Net.build(lane, CLUSTER_SIZE)
-    const cluster = new Cluster({ net, program, size: CLUSTER_SIZE, logs: flags.logs, stalls })
+    const net = await Net.build(lane, hosts ?? size)
+    const cluster = new Cluster({ net, program, size, logs: flags.logs, stalls })
+    if (size === 0) return cluster
     const startMs = now()
     await cluster.form()
     const seconds = ((now() - startMs) / 1000).toFixed(1)
@@ -96,7 +99,7 @@ export class Lane {
   async #play(row: Row, cluster: Cluster): Promise<Result> {
     const { name } = cluster.program
     try {
-      await settle(cluster)
+      if (row.hosts === undefined) await settle(cluster)
       const figures = await row.run(cluster, this.#parts.pace)
       return {
         row,

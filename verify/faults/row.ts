@@ -34,6 +34,8 @@ export interface Row {
   readonly isShort: boolean
   /** Whether real Serf agents can run it. */
   readonly alsoSerf: boolean
+  /** The row starts its own processes on so many hosts. It has a lane for itself, without agents. */
+  readonly hosts?: number
   readonly run: (cluster: Cluster, pace: Pace) => Promise<Figures>
 }
 

@@ -2,6 +2,7 @@
 // parallel. The short variants of all lanes take about the same time.
 
 import type { Row } from '../row.ts'
+import { holderRows } from './holders.ts'
 import { latencyRows } from './latency.ts'
 import { linkRows } from './links.ts'
 import { lossRows } from './loss.ts'
@@ -13,6 +14,7 @@ import { resourceRows } from './resources.ts'
 export const allRows: readonly Row[] = [
   ...lossRows,
   ...partitionRows,
+  ...holderRows,
   ...latencyRows,
   ...linkRows,
   ...processRows,
@@ -24,6 +26,7 @@ const LANES: readonly (readonly string[])[] = [
   ['N4', 'N5', 'N6', 'R1', 'R3-0.1', 'P13', 'P9'],
   ['N7', 'N8', 'N2-30', 'N2-60', 'N3', 'N9', 'N10'],
   ['P1', 'P2-4', 'P2-20', 'P2-120', 'R3-5', 'P4', 'N18', 'P6', 'P8'],
+  ...holderRows.map(({ id }) => [id]),
 ]
 
 /** The lanes with the selected rows; `undefined` selects all rows of the variant. */
