@@ -1,77 +1,109 @@
-// The production rule, and the unsafe ones that the enumeration must reject.
+// The decisions that the model leaves to a rule: the production functions, and faulty variants that the search must reject.
 
 import {
-  isReached,
-  NEAREST,
-  renews,
-  type Tally,
-  takes,
-  type View,
-} from '../../src/host/coordination/leases/protocol/rule.ts'
-import { CALLER } from './world.ts'
+  type Acceptor,
+  hasConsent,
+  openTerms,
+  type Standing,
+} from '../../src/host/coordination/council/acceptor.ts'
+import {
+  judgeRollCall,
+  type RollCallFacts,
+} from '../../src/host/coordination/council/roll-call-rule.ts'
+import { isQuorum, type Seat, type Term } from '../../src/host/coordination/council/term.ts'
+import type { Claim, Claims } from '../../src/host/coordination/leases/protocol/claims.ts'
+import type { ScenarioName } from './scenarios.ts'
+
+type Has = (seat: Seat) => boolean
 
 export interface Rule {
-  readonly takes: (tally: Tally) => boolean
-  readonly renews: (tally: Tally) => boolean
+  isQuorum(term: Term, has: Has): boolean
+  hasConsent(standings: readonly Standing[], has: Has, hasEnded: Has): boolean
+  passesRollCall(facts: RollCallFacts): boolean
+  accept(acceptor: Acceptor, next: Term): boolean
+  /** The attempts that a promise reports. */
+  attemptsOf(acceptor: Acceptor): readonly Term[]
+  /** Whether the votes of a seat count. */
+  isVoting(acceptor: Acceptor): boolean
+  /** The claims that a proposer pulls. */
+  copiesOf(claims: Claims, now: number): readonly Claim[]
+  hasRivalOfRenewal(claims: Claims, claim: Claim, termId: string, now: number): boolean
+  readonly inheritsTokens: boolean
+  readonly keepsOwnRuns: boolean
+  readonly confirmsSlowGrants: boolean
 }
+
+const ROWS_MAX = 10
 
 export const PRODUCTION: Rule = {
-  takes: (tally) => isReached(takes, tally),
-  renews: (tally) => isReached(renews, tally),
+  isQuorum,
+  hasConsent,
+  passesRollCall: (facts) => judgeRollCall(facts) === undefined,
+  accept: (acceptor, next) => acceptor.accept(next),
+  attemptsOf: ({ attempts }) => attempts,
+  isVoting: ({ isChanging }) => !isChanging,
+  copiesOf: (claims, now) => claims.changes(0, ROWS_MAX, now).claims,
+  hasRivalOfRenewal: (claims, ...renewal) => claims.rivalOf(...renewal) !== undefined,
+  inheritsTokens: true,
+  keepsOwnRuns: true,
+  confirmsSlowGrants: true,
 }
 
-/** Release 0.5.0 asks until three agree, and wins if fewer were silent. */
-export function takesBefore({ agreed, horizon }: Tally): boolean {
-  let [votes, silent] = [0, 0]
-  for (const name of horizon()) {
-    if (!agreed.has(name)) silent++
-    else if (++votes === NEAREST) break
-  }
-  return votes > silent
+export interface Plant extends Partial<Rule> {
+  /** The scenario in which the search must find it. */
+  readonly shownBy: ScenarioName
 }
 
-const ofNearest =
-  (count: number) =>
-  ({ agreed, horizon }: Tally) =>
-    horizon()
-      .slice(0, NEAREST)
-      .filter((name) => agreed.has(name)).length >= count
+const isHalf = ({ seats }: Term, has: Has) => 2 * seats.filter(has).length >= seats.length
 
-export function withViews(tally: Tally, change: (view: View, name: string) => View): Tally {
-  return {
-    ...tally,
-    viewByName: new Map([...tally.viewByName].map(([name, view]) => [name, change(view, name)])),
-  }
+function consentsBy(standings: readonly Standing[], agrees: (term: Term) => boolean): boolean {
+  return standings.some(({ term }) => term !== undefined) && openTerms(standings).every(agrees)
 }
 
-const taking = (rule: Rule['takes']): Rule => ({ takes: rule, renews: rule })
-const reading = (change: Parameters<typeof withViews>[1]) =>
-  taking((tally) => PRODUCTION.takes(withViews(tally, change)))
-
-/** Unsafe only where newcomers fill a panel. */
-export const WITHOUT_PAST = taking((tally) => PRODUCTION.takes({ ...tally, horizon: () => [] }))
-
-export const UNSAFE: Readonly<Record<string, Rule>> = {
-  'the vote of 0.5.0': taking(takesBefore),
-  'the renewal of 0.5.0': { ...PRODUCTION, renews: ofNearest(1) },
-  'two of three take': taking(ofNearest(2)),
-  'two of three renew': { ...PRODUCTION, renews: ofNearest(2) },
-  'one of a pair renews without contact': {
-    ...PRODUCTION,
-    renews: (tally) => PRODUCTION.renews({ ...tally, isInContact: () => true }),
+export const PLANTS: Readonly<Record<string, Plant>> = {
+  'attempts are ignored': { shownBy: 'terms', attemptsOf: () => [] },
+  'a term is accepted after a later promise': {
+    shownBy: 'terms',
+    accept: (acceptor, next) => acceptor.accept(next) || acceptor.promised > next.id,
   },
-  'one of any panel renews in contact': {
-    ...PRODUCTION,
-    renews: (tally) =>
-      ofNearest(1)(tally) && tally.horizon().length > 2 && tally.horizon().every(tally.isInContact),
+  'half of the seats decide without the first': {
+    shownBy: 'terms',
+    isQuorum: isHalf,
+    hasConsent: (standings, has) => consentsBy(standings, (term) => isHalf(term, has)),
   },
-  'a tie is broken in contact': {
-    ...PRODUCTION,
-    takes: (tally) => PRODUCTION.takes({ ...tally, isCutOff: () => true }),
+  'a vote counts after a promise': { shownBy: 'locks', isVoting: () => true },
+  'an ended seat is subtracted from the quorum': {
+    shownBy: 'roll calls',
+    hasConsent: (standings, has, hasEnded) =>
+      consentsBy(standings, (term) =>
+        isQuorum({ ...term, seats: term.seats.filter((seat) => !hasEnded(seat)) }, has),
+      ),
   },
-  'voters report no panels': reading((view, name) =>
-    name === CALLER ? view : { ...view, panels: [] },
-  ),
-  'earlier panels are dropped': reading((view) => ({ ...view, panels: view.panels?.slice(0, 1) })),
-  'newcomers count as settled': reading((view) => ({ ...view, isNew: false })),
+  'silence counts as an end': {
+    shownBy: 'roll calls',
+    passesRollCall: (facts) => PRODUCTION.passesRollCall({ ...facts, absent: [] }),
+  },
+  'a roll call awaits only the seats': {
+    shownBy: 'roll calls',
+    passesRollCall: (facts) => PRODUCTION.passesRollCall({ ...facts, unheard: [] }),
+  },
+  'a name counts as fixed seeds': {
+    shownBy: 'roll calls',
+    passesRollCall: ({ seeds, ...facts }) =>
+      PRODUCTION.passesRollCall({ ...facts, seeds: seeds && { ...seeds, isComplete: false } }),
+  },
+  'a minority of fixed seeds founds a council': {
+    shownBy: 'fixed seeds',
+    passesRollCall: ({ seeds, ...facts }) =>
+      PRODUCTION.passesRollCall({ ...facts, seeds: seeds && { ...seeds, silent: [] } }),
+  },
+  'claims are not copied': { shownBy: 'locks', copiesOf: () => [] },
+  'finished keys are not copied': { shownBy: 'jobs', copiesOf: (claims, now) => claims.open(now) },
+  'the token mark is not inherited': { shownBy: 'locks', inheritsTokens: false },
+  'a roll call forgets the leases of holders': { shownBy: 'ended seats', keepsOwnRuns: false },
+  'a renewal ignores the vote for a rival': {
+    shownBy: 'renewals',
+    hasRivalOfRenewal: () => false,
+  },
+  'a slow grant is not confirmed': { shownBy: 'renewals', confirmsSlowGrants: false },
 }
