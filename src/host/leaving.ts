@@ -108,6 +108,7 @@ function* states(leaving: Leaving): Waits {
 function* finishing(leaving: Leaving): Waits {
   const { clock, coordination, messenger } = leaving
   const earlier = messenger.requests.leave()
+  coordination.leases.refuseJobs()
   if (leaving.needsJoin()) yield finishJoin(leaving)
   leaving.joining.stop()
   if (coordination.ownership.leave()) yield listenersCalled(clock)

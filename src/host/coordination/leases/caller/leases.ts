@@ -387,9 +387,13 @@ export class Leases implements AttemptParts {
 
   // ---- the states of leave(), in their order (leaving.ts) -----------------------------------
 
-  /** 1. Ends all calls but those of locks, and asks running jobs to stop. */
-  enterFinishing(limits: LeaveLimits): void {
+  /** 0. Ends all calls but those of locks, before `leave()` waits for anything. */
+  refuseJobs(): void {
     this.pauses.end(leaving())
+  }
+
+  /** 1. Asks running jobs to stop. */
+  enterFinishing(limits: LeaveLimits): void {
     this.held.leave(limits)
   }
 
