@@ -72,7 +72,7 @@ groups:
           or max by (job) (increase(hearsay_jobs_lost_total[10m])) > 0
         labels: { severity: warning }
         annotations:
-          summary: "A scheduled run was cut off and has not finished: the log names the job. Run it by hand, and consider `takeOver`."
+          summary: "A scheduled run was cut off: the log names the job. Its process may still finish it, so check `hearsay jobs` before you run it by hand."
       # A name or function in `join` settles a lost host within two minutes.
       - alert: HearsayCouncilBlocked
         expr: hearsay_council_blocked == 1 unless ignoring (cause) hearsay_leaving == 1

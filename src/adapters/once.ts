@@ -34,6 +34,8 @@ export interface RunCoordinator {
 /** The part of a job of `cron` that is needed here. */
 export interface RegisteredJob extends CronJob {
   fireOnTick: () => unknown
+  /** With `waitForCompletion`, its promise then also waits for a run that the members are deciding. */
+  stop?(): unknown
   onComplete?: unknown
   /** Version 3 calls it `running`. */
   readonly isActive?: boolean
@@ -163,6 +165,7 @@ export function runCronJobsOnce(
     warnOfNames('runCronJobsOnce', options, loggerOf(node))
     const scheduled = new ScheduledJob(node, name, options, { start, isActive })
     job.fireOnTick = () => scheduled.run([job], start)
+    extendStop(job, scheduled)
   }
   for (const [name, job] of jobs) wrap(name, job)
   const add = registry.addCronJob?.bind(registry)
@@ -201,6 +204,15 @@ function checkSchedule(node: Node, options: ScheduleOptions): void {
   checkLease(options)
   if (options.onSkip) checkFunction('onSkip', options.onSkip)
   for (const flag of ['noOverlap', 'takeOver', 'withSignal']) readFlag(flag, options)
+}
+
+/** With `waitForCompletion`, Nest's shutdown awaits `stop`. By itself, that knows only of a run that has begun. */
+function extendStop(job: RegisteredJob, scheduled: ScheduledJob): void {
+  const stop = job.stop?.bind(job)
+  job.stop = () => {
+    const [stopped, decided] = [stop?.(), scheduled.stop()]
+    return stopped instanceof Promise ? Promise.all([stopped, decided]).then(() => {}) : stopped
+  }
 }
 
 /** `cron` passes its `onComplete` to the method of a job, and Nest has no other way to give it an argument. */

@@ -225,8 +225,37 @@ test('with withSignal, a method of Nest receives its signal and its planned time
   registry.addCronJob('job', cronJob(DATE, job, { waitForCompletion: true }))
   runCronJobsOnce(cluster.node('n1'), registry, { withSignal: true })
   await advance(cluster, 5000)
-  expect(job.mock.calls).toEqual([[{ date: DATE, signal: expect.any(AbortSignal) }]])
+  expect(job.mock.calls).toEqual([
+    [{ date: DATE, signal: expect.any(AbortSignal), token: expect.any(Number) }],
+  ])
 })
+
+/** A Nest job of one second on n1, which is stopped in the turn of its tick. */
+async function stoppedAtTick(cluster: SimCluster) {
+  const [registry, steps] = [new SchedulerRegistry(), [] as string[]]
+  const work = () => pass(cluster, 1000).then(() => steps.push('job ends'))
+  const job = cronJob(NOON, work, { waitForCompletion: true })
+  registry.addCronJob('job', job)
+  runCronJobsOnce(cluster.node('n1'), registry, { onSkip: () => steps.push('skipped') })
+  job.fireOnTick()
+  void job.stop().then(() => steps.push('stopped'))
+  await advance(cluster, 30_000)
+  return steps
+}
+
+test.skipIf(IS_OLDEST)('the stop of a Nest job waits for a run that is being decided', async () => {
+  await using cluster = await settledCluster()
+  expect(await stoppedAtTick(cluster)).toEqual(['job ends', 'stopped'])
+})
+
+test.skipIf(IS_OLDEST)(
+  'the stop of a Nest job outlasts no stall, and no run begins after it',
+  async () => {
+    await using cluster = await settledCluster()
+    cluster.partition(['n1'], { healMs: 15_000 })
+    expect(await stoppedAtTick(cluster)).toEqual(['stopped', 'skipped'])
+  },
+)
 
 // The oldest `cron` has no `waitForCompletion`, without which the adapter warns and sees no run end.
 test.skipIf(IS_OLDEST).each([

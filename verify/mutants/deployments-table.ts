@@ -79,7 +79,7 @@ export const deploymentMutants: readonly Mutant[] = [
     patches: [
       {
         file: 'adapters/once/scheduled-job.ts',
-        find: "new RunDriver({ host, options, due, candidate, onEnd }, 'found').drive()",
+        find: "this.#drive({ due, candidate, onEnd }, 'found')",
         replace: 'undefined',
       },
     ],

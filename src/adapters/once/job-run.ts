@@ -4,6 +4,7 @@
 import type { Node } from '../../host/api/node-api.ts'
 import type { OnceRun } from '../../host/api/once-api.ts'
 import { KEY_LENGTH_MAX } from '../../host/coordination/leases/protocol/claim-messages.ts'
+import type { EndRun } from '../../host/coordination/schedules/own-runs.ts'
 import type { PlannedRun } from '../../host/coordination/schedules/run-notes.ts'
 import type { EndJob } from '../../host/reports/activity/jobs.ts'
 import { type TracedRun, tracerOf } from '../../host/reports/activity/tracing.ts'
@@ -49,15 +50,22 @@ export function beginSpan(node: Node, run: PlannedRun): TracedRun | undefined {
   return tracerOf(node)?.scheduledRun(keyOf(run))
 }
 
-export async function runJob(host: JobNode, due: DueRun, lease: OnceRun, hold: RunHold) {
+/** `token` is the one that the job receives. */
+export async function runJob(
+  host: JobNode,
+  due: DueRun,
+  lease: OnceRun,
+  hold: RunHold,
+  token: number,
+) {
   const span = beginSpan(host.node, due)
-  const end = beginReport(host, due, hold, span)
+  const end = beginReport(host, due, hold.record(lease.token), span)
   const errors: unknown[] = []
   let taken: AbortSignal | undefined
   let reported: Promise<readonly unknown[]> | undefined
   const run = {
     date: new Date(due.plannedMs),
-    token: lease.token,
+    token,
     get signal() {
       taken = lease.signal
       return taken
@@ -80,9 +88,8 @@ export async function runJob(host: JobNode, due: DueRun, lease: OnceRun, hold: R
   return { kind: result === 'interrupted' ? result : 'done' } as const
 }
 
-function beginReport(host: JobNode, due: DueRun, hold: RunHold, span: TracedRun | undefined) {
+function beginReport(host: JobNode, due: DueRun, record: EndRun, span: TracedRun | undefined) {
   const count = host.counters.beginRun('once', keyOf(due))
-  const record = hold.record()
   return (result: Result, err: unknown) => {
     count(result)
     record(result, err)

@@ -25,14 +25,15 @@ export interface ScheduleOptions {
    */
   readonly takeOver?: boolean | undefined
   /**
-   * True: the job receives `{ signal, date }` in place of the arguments of its scheduler. The signal aborts as for
-   * `node.once`. A job that takes it and ends after the abort counts as cut off, even if it throws. Default false.
+   * True: the job receives `{ signal, token, date }` in place of the arguments of its scheduler. The signal aborts as for
+   * `node.once`. A job that takes it and ends after the abort counts as cut off, even if it throws.
+   * `token` grows with each repeat of a run; with `noOverlap`, with each run of the job. Default false.
    */
   readonly withSignal?: boolean | undefined
   /** As for `node.once`, by default 30 seconds. A blocked or silent process keeps its run for at least half of this time. */
   readonly leaseMs?: number | undefined
   /**
-   * Called when a run is left out because the members could not be asked: this node has not joined yet, for example.
+   * Called when this member leaves out a run because the members have not decided within 150 seconds, or this node stops.
    * Default: a warning on the console.
    */
   readonly onSkip?: ((error: Error) => void) | undefined

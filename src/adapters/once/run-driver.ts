@@ -7,7 +7,9 @@
 //
 // It uses callbacks, since each async function that awaits the job would keep about 500 bytes of heap for the whole run.
 
+import { HearsayError, type Millis } from '../../core/index.ts'
 import type { OnceOptions } from '../../host/api/once-api.ts'
+import { isLeaving } from '../../host/base/is-leaving.ts'
 import type { Role } from '../../host/coordination/schedules/hold.ts'
 import { type Failure, type HeldKey, type JobNode, loggerOf, type RunHold } from './job-node.ts'
 import { beginSpan, type DueRun, fieldsOf, keyOf, runJob } from './job-run.ts'
@@ -16,18 +18,27 @@ import { type Candidate, firstState, next, type RunEvent, type RunState } from '
 
 /** How long members remember that a run has ended; their clocks may differ by as much. It must exceed `NOTE_MS`. */
 const REMEMBERED_MS = 300_000
+/** How long a tick waits for a decision. It outlasts a stall of the council, and `once` allows half of the key's time. */
+const DECIDE_MS = REMEMBERED_MS / 2
+/** A first try that gets its key later than this looks for an earlier start. */
+const PUNCTUAL_MS = 2000
+/** A tick may still begin for this time after its job was stopped. */
+const STOP_MS = 5000
 /** The key of `noOverlap` is free almost as soon as a run has ended. */
 const ALONE_TTL_MS = 1
 const DONE: RunEvent = { kind: 'done' }
 const REFUSED: RunEvent = { kind: 'refused' }
+const REVOKED: RunEvent = { kind: 'revoked' }
+/** A free key does not show that its holder has ended, so no line may simply order a run. */
+const CHECK_FIRST =
+  'if its process still lives, it may finish the run, so check that and `hearsay jobs` before you run it by hand'
 const TEXT_BY_LOSS = {
-  'no-take-over':
-    'a scheduled job was cut off on another member; run it by hand, or set takeOver to have it repeated',
-  'keeps-failing':
-    'a scheduled job was cut off again and again, and is given up; check whether it ends or blocks its process, then run it by hand',
-  unscheduled:
-    'a scheduled job was cut off on another member, and no process that schedules it is left; run it by hand',
+  'no-take-over': `a scheduled job was cut off on another member; ${CHECK_FIRST}, or set takeOver to have such runs repeated`,
+  'keeps-failing': `a scheduled job was cut off again and again, and is given up; it may end or block its process, and ${CHECK_FIRST}`,
+  unscheduled: `a scheduled job was cut off on another member, and no process that schedules it is left; ${CHECK_FIRST}`,
 }
+const FORGOTTEN =
+  'this member was paused or had no quorum for minutes, and neither repeats nor reports a scheduled run of that time; check its result with `hearsay jobs`'
 
 export interface DriverParts {
   readonly host: JobNode
@@ -46,9 +57,17 @@ export class RunDriver {
   #key!: HeldKey
   /** Keeps the note of the run open, and writes to its history. */
   #note!: RunHold
+  readonly #askedMs: Millis
+  /** The job, once it has begun. */
+  #job: Promise<unknown> | undefined
+  #stopping: Promise<unknown> | undefined
+  #isStopped = false
+  /** Ends the wait of `stop` for a first try. */
+  #onDecided: (() => void) | undefined
 
   constructor(parts: DriverParts, role: Role) {
     this.#parts = parts
+    this.#askedMs = parts.host.now()
     const { intervalMs = 0 } = parts.due
     this.#state = firstState(role, Boolean(parts.options.takeOver), intervalMs > 0)
   }
@@ -63,6 +82,22 @@ export class RunDriver {
     )
   }
 
+  /** Resolves when the job has ended here, or will not begin. A first try gets `STOP_MS` for its decision. */
+  stop(): Promise<unknown> {
+    this.#stopping ??= this.#stop()
+    return this.#stopping
+  }
+
+  async #stop(): Promise<void> {
+    if (this.#state.role === 'runs' && this.#job === undefined)
+      await new Promise<void>((resolve) => {
+        this.#onDecided = resolve
+        void this.#parts.host.pause(STOP_MS).then(resolve)
+      })
+    this.#isStopped = true
+    await this.#job
+  }
+
   #handle(event: RunEvent): void {
     this.#state = next(this.#state, event)
     this.drive()
@@ -70,38 +105,37 @@ export class RunDriver {
 
   /** Undefined for a step that asks for the key or returns it: the call of `once` then gives the next event. */
   #perform(): RunEvent | Promise<RunEvent> | undefined {
-    const { host, options, due, onWatch, onEnd } = this.#parts
+    const { host, due, onWatch, onEnd } = this.#parts
     const { at, role, pauseMs } = this.#state
     const isFirstTry = role === 'runs'
     switch (at.step) {
       case 'ask':
         return this.#ask(false)
       case 'watch':
-        this.#note = host.hold(due, role)
+        // A new hold would hide that the first try has missed news.
+        if (this.#note?.isCurrent() !== false) this.#note = host.hold(due, role)
+        this.#onDecided?.()
         onWatch?.()
         return DONE
       case 'wait':
         return this.#ask(true)
       case 'pause':
         return host.pause(pauseMs).then(() => DONE)
-      case 'read-counts': {
+      case 'read-note': {
         const candidate = this.#parts.candidate()
-        return this.#note.history().then((counts) => ({ kind: 'counts', counts, candidate }))
+        return this.#note.history().then((status) => ({ kind: 'noted', status, candidate }))
       }
       case 'count-start':
         return this.#note.countStart().then(() => DONE)
-      case 'check-lease': {
-        // A job that listens to its signal would miss an abort from before its start. Other first tries outlast a leave.
-        const heedsAbort = options.withSignal || !isFirstTry
-        return (heedsAbort ? this.#key.isAborted : this.#key.isLost) ? REFUSED : DONE
-      }
+      case 'check-lease':
+        return this.#refusal() ?? DONE
       case 'claim-interval':
         return this.#claimInterval()
       case 'repeat':
         this.#warn('a scheduled job was cut off on another member, and runs again here')
         return DONE
       case 'run':
-        return due.noOverlap ? this.#runAlone() : runJob(host, due, this.#key.run, this.#note)
+        return due.noOverlap ? this.#runAlone() : this.#start(this.#key.run.token)
       case 'retry':
         // The run in the way keeps its key for a moment. Asking at once would spin, and stop a simulated clock.
         return host.pause(ALONE_TTL_MS).then(() => DONE)
@@ -126,6 +160,7 @@ export class RunDriver {
         return void this.#key.requeue()
       case 'end':
         if (!isFirstTry) this.#note.end(at.isOver)
+        this.#onDecided?.()
         return void onEnd(at.failure, !isFirstTry)
     }
   }
@@ -134,8 +169,7 @@ export class RunDriver {
     const { host, due } = this.#parts
     const onGranted = (key: HeldKey) => {
       this.#key = key
-      if (!wait) this.#note = host.hold(due, 'runs')
-      return key.keep(() => this.#handle({ kind: 'granted', isStale: !this.#note.isCurrent() }))
+      return key.keep(() => this.#handle(wait ? this.#beginTurn() : this.#beginFirstTry()))
     }
     const terms = this.#terms(REMEMBERED_MS, wait, due.signal)
     host.once(keyOf(due), terms, onGranted, (failure, runner) => {
@@ -145,6 +179,47 @@ export class RunDriver {
     })
   }
 
+  #beginFirstTry(): RunEvent {
+    const { host, due } = this.#parts
+    const isLate = host.now() > this.#askedMs + PUNCTUAL_MS
+    // A note of its own would hide the runner that the replicas know.
+    this.#note = host.hold(due, isLate ? 'found' : 'runs')
+    return { kind: 'granted', isLate }
+  }
+
+  #beginTurn(): RunEvent {
+    const isCurrent = this.#note.isCurrent()
+    if (!isCurrent) this.#warn(FORGOTTEN)
+    // A stopped job may still report a loss.
+    const isUnfit = !isCurrent || (this.#isStopped && this.#state.takeOver)
+    return isUnfit ? { kind: 'unfit' } : { kind: 'granted', isLate: true }
+  }
+
+  /** Undefined if the job may begin now. */
+  #refusal(): RunEvent | undefined {
+    const { isCounted, role } = this.#state
+    if (this.#isStopped && role === 'runs') {
+      const error = new HearsayError('HEARSAY_CLOSED', 'the job was stopped before its run began')
+      return { kind: 'threw', error, isAborted: true }
+    }
+    // Only the grant itself can overtake a leave: the rivals have given up by then, and would count the run as lost.
+    const heedsLeave = isCounted || this.#parts.options.withSignal
+    const isLeft = heedsLeave && (this.#key.isAborted || isLeaving(this.#parts.host.node))
+    const isRevoked = this.#isStopped || this.#key.isLost || isLeft
+    return isRevoked ? REVOKED : undefined
+  }
+
+  /** Checks the lease again, since the wait for a further key may have outlasted it. */
+  #start(token: number): RunEvent | Promise<RunEvent> {
+    const { host, due } = this.#parts
+    const refusal = this.#refusal()
+    if (refusal !== undefined) return refusal
+    const job = runJob(host, due, this.#key.run, this.#note, token)
+    this.#job = job
+    this.#onDecided?.()
+    return job
+  }
+
   async #claimInterval(): Promise<RunEvent> {
     const { host, options, due } = this.#parts
     const terms = { quorum: options.quorum, ttlMs: due.intervalMs }
@@ -152,14 +227,14 @@ export class RunDriver {
   }
 
   /**
-   * With `noOverlap`, all runs of the job share a second key. This resolves as soon as the job ends:
-   * an abort during the release of that key would count a finished run as cut off.
+   * With `noOverlap`, all runs of the job share a second key, whose token grows in the order in which they work.
+   * This resolves as soon as the job ends: an abort during the release of that key would count a finished run as cut off.
    */
   #runAlone(): Promise<RunEvent> {
     const { host, due } = this.#parts
     return new Promise((resolve, reject) => {
       const terms = this.#terms(ALONE_TTL_MS, this.#state.role !== 'runs')
-      const job = () => runJob(host, due, this.#key.run, this.#note).then(resolve)
+      const job = ({ run }: HeldKey) => Promise.resolve(this.#start(run.token)).then(resolve)
       host.once(`${due.job} running`, terms, job, (failure) =>
         failure ? reject(failure.error) : resolve(REFUSED),
       )
@@ -168,7 +243,8 @@ export class RunDriver {
 
   #terms(ttlMs: number, wait: boolean, signal?: AbortSignal): OnceOptions {
     const { quorum, leaseMs } = this.#parts.options
-    return wait ? { quorum, leaseMs, ttlMs, wait, signal } : { quorum, leaseMs, ttlMs }
+    if (wait) return { quorum, leaseMs, ttlMs, wait, signal }
+    return { quorum, leaseMs, ttlMs, timeoutMs: DECIDE_MS }
   }
 
   #warn(text: string): void {

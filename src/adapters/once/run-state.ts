@@ -8,7 +8,7 @@
 import type { Millis } from '../../core/index.ts'
 import { codeOf } from '../../host/base/thrown.ts'
 import type { Role } from '../../host/coordination/schedules/hold.ts'
-import type { RunCounts } from '../../host/coordination/schedules/run-notes.ts'
+import type { RunStatus } from '../../host/coordination/schedules/run-notes.ts'
 import type { Failure } from './job-node.ts'
 
 export type Step =
@@ -16,7 +16,7 @@ export type Step =
   | { readonly step: 'ask' | 'watch' | 'wait' | 'pause' }
   | { readonly step: 'end'; readonly isOver: boolean; readonly failure?: Failure | undefined }
   // With the key.
-  | { readonly step: 'read-counts' | 'count-start' | 'check-lease' | 'claim-interval' }
+  | { readonly step: 'read-note' | 'count-start' | 'check-lease' | 'claim-interval' }
   | { readonly step: 'repeat' | 'run' | 'retry' | 'skip' }
   | { readonly step: 'report-loss'; readonly cause: LossCause }
   // Returning the key.
@@ -26,11 +26,15 @@ export type Step =
 export type LossCause = 'no-take-over' | 'keeps-failing' | 'unscheduled'
 
 export type RunEvent =
-  /** `isStale`: this process was paused for so long that the key of a finished run may have expired. */
-  | { readonly kind: 'granted'; readonly isStale: boolean }
-  | { readonly kind: 'counts'; readonly counts: RunCounts; readonly candidate: Candidate }
-  /** The step has completed; or its lease, its interval or the key of `noOverlap` was not to be had. */
+  /** `isLate`: the grant has taken so long that another member may have had the key meanwhile. */
+  | { readonly kind: 'granted'; readonly isLate: boolean }
+  /** This member has the key, and must not react: its job was stopped, or it may have missed the end of the run. */
+  | { readonly kind: 'unfit' }
+  | { readonly kind: 'noted'; readonly status: RunStatus; readonly candidate: Candidate }
+  /** The step has completed; or its interval or the key of `noOverlap` was not to be had. */
   | { readonly kind: 'done' | 'refused' | 'interrupted' }
+  /** The job may not begin, since its key is lost or the node leaves. */
+  | { readonly kind: 'revoked' }
   /** The step has thrown, and the job has not: its error is a result. */
   | { readonly kind: 'threw'; readonly error: unknown; readonly isAborted: boolean }
   /** The call of `once` has ended. `isCancelled`: a late tick of this member now attends to the run instead. */
@@ -43,8 +47,8 @@ export interface RunState {
   readonly role: Role
   readonly takeOver: boolean
   readonly hasInterval: boolean
-  /** This member has repeated the run or reported its loss. */
-  readonly hasReacted: boolean
+  /** Whether the start was counted in the note. */
+  readonly isCounted: boolean
   /** The run's starts at this member's last turn, how often it has passed its turn since, and for how long. */
   readonly starts: number
   readonly passes: number
@@ -73,7 +77,7 @@ const STOP_CODES: readonly unknown[] = ['HEARSAY_LEFT', 'HEARSAY_CLOSED']
 
 export function firstState(role: Role, takeOver: boolean, hasInterval: boolean): RunState {
   const at: Step = { step: role === 'runs' ? 'ask' : 'watch' }
-  return { at, role, takeOver, hasInterval, hasReacted: false, starts: 0, passes: 0, pauseMs: 0 }
+  return { at, role, takeOver, hasInterval, isCounted: false, starts: 0, passes: 0, pauseMs: 0 }
 }
 
 export function next(state: RunState, event: RunEvent): RunState {
@@ -82,13 +86,19 @@ export function next(state: RunState, event: RunEvent): RunState {
   const to = (at: Step, changes?: Partial<RunState>) => Object.assign({}, state, changes, { at })
   switch (event.kind) {
     case 'granted':
-      if (event.isStale) return to({ step: 'withdraw' })
-      // A first try is counted too: a late tick finds the key free if the run was cut off before.
-      if (takeOver) return to({ step: 'read-counts' })
-      if (isFirstTry) return to({ step: 'check-lease' })
-      return to({ step: 'report-loss', cause: 'no-take-over' }, { hasReacted: true })
-    case 'counts':
-      return takeTurn(state, event.counts, event.candidate)
+      // A late tick finds the key free if the run was cut off before. Only a punctual one saves the question.
+      return to({ step: isFirstTry && !takeOver && !event.isLate ? 'check-lease' : 'read-note' })
+    case 'unfit':
+      return to({ step: 'withdraw' })
+    case 'noted':
+      // The report of its end may still be on its way to the seats, as after a stall.
+      if (event.status.isOver) return to({ step: 'finish' })
+      if (takeOver) return takeTurn(state, event.status, event.candidate)
+      if (isFirstTry && event.status.runner === undefined)
+        return to({ step: 'count-start' }, { isCounted: true })
+      return to({ step: 'report-loss', cause: 'no-take-over' })
+    case 'revoked':
+      return to({ step: isFirstTry ? 'release' : 'pass' })
     case 'done':
       return to({ step: stepAfter(state) })
     case 'refused':
@@ -104,7 +114,7 @@ export function next(state: RunState, event: RunEvent): RunState {
     case 'returned':
       // The key was taken, or this member has given it back. Either way, it now waits like any other member.
       if (state.at.step === 'ask' || state.at.step === 'release')
-        return to({ step: 'watch' }, { role: 'waits', hasReacted: false, starts: 0, passes: 0 })
+        return to({ step: 'watch' }, { role: 'waits', starts: 0, passes: 0 })
       if (state.at.step === 'pass') return to({ step: 'pause' })
       // After `wait`, `requeue` or `finish`, the key is finished. After `withdraw`, the run may still be open.
       return to({ step: 'end', isOver: state.at.step !== 'withdraw' })
@@ -114,7 +124,7 @@ export function next(state: RunState, event: RunEvent): RunState {
 }
 
 /** The step that follows one that has completed. */
-function stepAfter({ at, role, hasInterval }: RunState) {
+function stepAfter({ at, role, hasInterval, starts }: RunState) {
   switch (at.step) {
     case 'watch':
     case 'pause':
@@ -122,7 +132,7 @@ function stepAfter({ at, role, hasInterval }: RunState) {
     case 'count-start':
       return 'check-lease'
     case 'check-lease':
-      if (role !== 'runs') return 'repeat'
+      if (role !== 'runs' || starts > 0) return 'repeat'
       return hasInterval ? 'claim-interval' : 'run'
     case 'claim-interval':
     case 'repeat':
@@ -134,15 +144,9 @@ function stepAfter({ at, role, hasInterval }: RunState) {
 }
 
 function stepAfterRefusal({ at, role }: RunState) {
-  switch (at.step) {
-    case 'claim-interval':
-      return 'finish'
-    case 'check-lease':
-      return role === 'runs' ? 'release' : 'pass'
-    default:
-      // `run` lacks the key of `noOverlap`. A repeat waits for that, and is refused when the run in its way finishes.
-      return role === 'runs' ? 'skip' : 'retry'
-  }
+  if (at.step === 'claim-interval') return 'finish'
+  // `run` lacks the key of `noOverlap`. A repeat waits for that, and is refused when the run in its way finishes.
+  return role === 'runs' ? 'skip' : 'retry'
 }
 
 /** `isOver` closes the note of the run. While that is open, any member may find the run, and wait for it again. */
@@ -152,20 +156,19 @@ function endAfterRejection(state: RunState, error: unknown, isCancelled: boolean
   // The run has ended on another member, with an error.
   if (codeOf(error) === 'HEARSAY_JOB_FAILED') return { step: 'end', isOver: true }
   if (isCancelled || STOP_CODES.includes(codeOf(error))) return { step: 'end', isOver: false }
-  // `once` gives up after three interrupted repeats here. With an open note, this member would begin them anew.
-  return { step: 'end', isOver: state.hasReacted, failure: { error } }
+  // `once` gives up after three interrupted repeats here. The counts in the note limit any further ones.
+  return { step: 'end', isOver: false, failure: { error } }
 }
 
 /** With `takeOver`: whether the member that has the key starts the job, passes its turn, or gives the run up. */
-function takeTurn(state: RunState, { starts, leaves }: RunCounts, candidate: Candidate): RunState {
-  const reacted = { ...state, hasReacted: true }
+function takeTurn(state: RunState, { starts, leaves }: RunStatus, candidate: Candidate): RunState {
   if (starts - leaves > CRASH_REPEATS_MAX || starts > REPEATS_MAX)
-    return { ...reacted, at: { step: 'report-loss', cause: 'keeps-failing' } }
+    return { ...state, at: { step: 'report-loss', cause: 'keeps-failing' } }
   // After another member's start, better candidates may be waiting again.
   const passes = starts === state.starts ? state.passes : 0
   const { count, pauseMs } = PASSES[candidate]
   if (passes < count) return { ...state, starts, passes: passes + 1, pauseMs, at: { step: 'pass' } }
   if (candidate === 'not-ticked')
-    return { ...reacted, at: { step: 'report-loss', cause: 'unscheduled' } }
-  return { ...reacted, starts, passes, at: { step: 'count-start' } }
+    return { ...state, at: { step: 'report-loss', cause: 'unscheduled' } }
+  return { ...state, starts, passes, isCounted: true, at: { step: 'count-start' } }
 }

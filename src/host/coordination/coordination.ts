@@ -108,7 +108,8 @@ export class Coordination implements Part {
     )
     this.leases = leases
     this.#parts = parts
-    this.openRuns = new OpenRuns(this.tables, leases.budget)
+    const isCutOff = () => leases.council.problem !== undefined
+    this.openRuns = new OpenRuns(this.tables, leases.budget, isCutOff)
     const { histories } = this.openRuns
     activity.jobs.histories = histories.reports
     this.#trustee = new Trustee({
@@ -161,7 +162,7 @@ export class Coordination implements Part {
     if (runs !== undefined) this.#parts.clock.soon(() => this.leases.voter.freeRuns(runs))
   }
 
-  /** Begins no further job, and begins to hand the rows of this node over. */
+  /** Asks jobs to stop, and begins to hand the rows of this node over. */
   enterFinishing(limits: LeaveLimits): void {
     this.leases.enterFinishing(limits)
     this.leases.council.leave()

@@ -13,7 +13,7 @@ import {
   type Note,
   type PlannedRun,
   RENEW_MS,
-  type RunCounts,
+  type RunStatus,
 } from './run-notes.ts'
 
 /** `runs`: the run begins here. `waits`: this node saw it begin elsewhere. `found`: it has only the note. */
@@ -26,15 +26,21 @@ export interface HoldParts {
   /** The holds that have not ended. */
   readonly holds: Set<Hold>
   readonly isLeaving: () => boolean
+  /** Whether this node may miss the end of a key, since it finds no quorum. */
+  readonly isCutOff: () => boolean
   readonly write: (note: Note) => void
   /** Resolves when most replicas have the note, with their notes of the same run. */
   readonly exchange: (note: Note) => Promise<readonly Note[]>
 }
 
+/** A cut-off node looks for a quorum at this interval, so that a stall uses up no more of the note than it lasts. */
+const RETRY_MS = 5000
 const OPEN = { starts: 0, leaves: 0, isOver: false, isLost: false, untilMs: 0 }
 
 export class Hold implements Expiring {
   heapIndex = 0
+  /** When the note needs its next renewal. */
+  deadlineMs: Millis
   readonly #parts: HoldParts
   readonly #deadlines: Deadlines
   #note: Note
@@ -51,24 +57,20 @@ export class Hold implements Expiring {
     this.#note = { job, plannedMs, noOverlap, dueMs, runner, ...OPEN }
     this.#reportsEnd = role !== 'waits'
     this.#renewedMs = parts.clock.now()
+    this.deadlineMs = this.#renewedMs + RENEW_MS
     this.#deadlines = Deadlines.of(parts.clock)
     this.#deadlines.add(this)
     parts.holds.add(this)
     if (role === 'runs') this.#write({})
   }
 
-  /** When the note needs its next renewal. */
-  get deadlineMs(): Millis {
-    return this.#renewedMs + RENEW_MS
-  }
-
-  /** False if this process was paused for so long that the members may have forgotten the end of the run. */
+  /** False if this process was paused or cut off for so long that the members may have forgotten the end of the run. */
   isCurrent(): boolean {
     return this.#parts.clock.now() < this.#renewedMs + NOTE_MS
   }
 
   /** Asks the replicas what has happened to the run. */
-  async history(): Promise<RunCounts> {
+  async history(): Promise<RunStatus> {
     const notes = await this.#parts.exchange(this.#renewed())
     this.#note = notes.reduce(joined, this.#note)
     return this.#note
@@ -91,9 +93,9 @@ export class Hold implements Expiring {
   }
 
   /** Adds a start on this member to the history of the job. */
-  record(): EndRun {
-    const { job, plannedMs, starts } = this.#note
-    return this.#parts.histories.ownRuns.begin(job, plannedMs, starts)
+  record(token: number): EndRun {
+    const { job, plannedMs, starts: attempt } = this.#note
+    return this.#parts.histories.ownRuns.begin(job, { plannedMs, attempt, token })
   }
 
   /** Adds to the history that `noOverlap` has skipped this run. */
@@ -113,11 +115,15 @@ export class Hold implements Expiring {
     this.#parts.holds.delete(this)
   }
 
-  /** Renews the note. */
+  /** Renews the note. Across a long partition, it would otherwise outlast the key of a run that has finished elsewhere. */
   expire(): void {
-    if (!this.#parts.holds.has(this) || !this.isCurrent()) return
-    this.#renewedMs = this.#parts.clock.now()
+    const { clock, holds, isCutOff } = this.#parts
+    if (!holds.has(this) || !this.isCurrent()) return
+    const mayRenew = !isCutOff()
+    this.deadlineMs = clock.now() + (mayRenew ? RENEW_MS : RETRY_MS)
     this.#deadlines.add(this)
+    if (!mayRenew) return
+    this.#renewedMs = clock.now()
     this.#write({})
   }
 

@@ -15,8 +15,10 @@ import { NOTE_MS } from './run-notes.ts'
 import { mergedSkips, type Skips } from './skips.ts'
 
 export interface Run extends Pick<JobRun, 'member' | 'plannedMs' | 'result'> {
-  /** Tells the repeats of one planned time apart. */
+  /** The count of starts in the note, by which a report of its loss finds it. Two runs may have read the same count. */
   readonly attempt: number
+  /** The token of its key, which no other run has. A report of a loss lacks it, and a member of 0.10.0 drops it. */
+  readonly token?: number | undefined
   readonly startMs: Millis
   /** Until its end or its last sign of life. Undefined if only its loss was reported: `startMs` is an estimate then. */
   readonly forMs: Millis | undefined
@@ -97,6 +99,32 @@ export function shownOf(runs: readonly Run[]): readonly Run[] {
 }
 
 /**
+ * The runs of each planned time that only the two records together show as repeated by accident. The member that repeats
+ * a cut-off run logs that itself, and counts a further attempt. That is an accident only if both runs reach their end.
+ */
+export function secondRunsOf(known: JobRecord, news: JobRecord): readonly (readonly Run[])[] {
+  const all = unionOf(known.runs, news.runs)
+  const isNew = (plannedMs: Millis) =>
+    hasSecondRun(all, plannedMs) && ![known, news].some(({ runs }) => hasSecondRun(runs, plannedMs))
+  const times = [...new Set(news.runs.map(({ plannedMs }) => plannedMs))].filter(isNew)
+  return times.map((plannedMs) => begunOf(all, plannedMs))
+}
+
+function hasSecondRun(runs: readonly Run[], plannedMs: Millis): boolean {
+  const begun = begunOf(runs, plannedMs)
+  const finished = begun.filter(({ result }) => result === 'succeeded' || result === 'failed')
+  const isUncounted = (run: Run) => begun.some((one) => one !== run && !areCounted(one, run))
+  return finished.length > 1 || begun.some(isUncounted)
+}
+
+/** Attempt 0 has read no note. */
+const areCounted = (one: Run, other: Run) =>
+  one.attempt !== other.attempt && one.attempt > 0 && other.attempt > 0
+
+const begunOf = (runs: readonly Run[], plannedMs: Millis) =>
+  runs.filter((run) => run.plannedMs === plannedMs && !isEstimated(run))
+
+/**
  * Whether an owner passes a merged record on to the other owners: it has a new end or loss, or shows that the job is older.
  * Each transfer shifts the times a little, so the owners would send a record around for ever if that counted as news.
  */
@@ -107,10 +135,11 @@ export function hasGained(before: JobRecord, after: JobRecord): boolean {
   return hasNewEnd || after.sinceMs < before.sinceMs - ASK_MS
 }
 
-/** A member can run a planned time again once its key has expired. So only starts within `NOTE_MS` are one run. */
+/** Without tokens, only starts within `NOTE_MS` are one run: a member can run a planned time again once its key has expired. */
 function isSameRun(one: Run, other: Run): boolean {
   if (one.plannedMs !== other.plannedMs) return false
   if (one.member !== other.member || one.attempt !== other.attempt) return false
+  if (one.token !== undefined && other.token !== undefined) return one.token === other.token
   return isEstimated(one) || isEstimated(other) || Math.abs(one.startMs - other.startMs) < NOTE_MS
 }
 
@@ -119,7 +148,8 @@ function mergedRun(known: Run, run: Run): Run {
   const measured = [known, run].filter((one) => !isEstimated(one))
   if (measured.length === 0) return known
   const startMs = Math.min(...measured.map((one) => one.startMs))
-  return { ...further, startMs, forMs: Math.max(...measured.map(({ forMs = 0 }) => forMs)) }
+  const forMs = Math.max(...measured.map((one) => one.forMs ?? 0))
+  return { ...further, startMs, forMs, token: known.token ?? run.token }
 }
 
 /**
@@ -128,16 +158,19 @@ function mergedRun(known: Run, run: Run): Run {
  */
 function lastOf(runs: readonly Run[], results?: readonly Run['result'][]): Run | undefined {
   const matching = runs.filter(({ result }) => results?.includes(result) ?? true)
-  const candidates = matching.filter((run) => !matching.some((one) => supersedes(one, run)))
+  const latest = matching.filter((run) => !matching.some((one) => supersedes(one, run)))
+  // Counts and tokens disagree if a note was lost, and may then supersede all runs.
+  const candidates = latest.length > 0 ? latest : matching
   const latestMs = Math.max(...candidates.map(({ startMs }) => startMs))
   const close = candidates.filter(({ startMs }) => latestMs - startMs < ASK_MS)
   return close.sort(byPlan).at(-1)
 }
 
-/** A repeat began after the attempt before it, whatever an estimated start says. */
+/** A repeat began after the attempt before it, whatever an estimated or delayed start says. */
 function supersedes(repeat: Run, run: Run): boolean {
-  const isRepeat = repeat.plannedMs === run.plannedMs && repeat.attempt > run.attempt
-  return isRepeat && (isEstimated(repeat) || isEstimated(run))
+  if (repeat.plannedMs !== run.plannedMs) return false
+  if (repeat.token !== undefined && run.token !== undefined) return repeat.token > run.token
+  return repeat.attempt > run.attempt && (isEstimated(repeat) || isEstimated(run))
 }
 
 /** An order that is the same on all members, since no transfer changes these fields. */

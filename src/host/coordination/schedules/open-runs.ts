@@ -4,7 +4,7 @@
 //
 // A note is only a hint to wait for the key of the run; that key decides whether the run is repeated.
 // Invariant: a note expires before the key of a finished run does. Only members that run the job or wait
-// for its key renew the note. So a note whose end was lost cannot repeat a finished run.
+// for its key renew the note, and only with a quorum. So a note whose end was lost cannot repeat a finished run.
 
 import { backOffMs } from '../../../core/base/back-off.ts'
 import type { Millis } from '../../../core/index.ts'
@@ -34,7 +34,7 @@ const REQUEST = 'hearsay:schedule-runs'
 const PAUSE_MS_MIN = 100
 const PAUSE_MS_MAX = 60_000
 const ABANDONED =
-  'a scheduled run is unfinished, and no member stays to repeat or report it; run it by hand, unless it still ends in a stopping process'
+  'a scheduled run is unfinished, and no member stays to repeat or report it; it may still end in a stopping process, so check its effects after the exit, before you run it by hand'
 
 export class OpenRuns implements Part {
   readonly table: ScheduleTable
@@ -50,7 +50,7 @@ export class OpenRuns implements Part {
   #isAsking = false
 
   /** `calls` is the budget that refuses further calls of `once`. */
-  constructor(tables: Tables, calls: Budget) {
+  constructor(tables: Tables, calls: Budget, isCutOff: () => boolean) {
     const { clock, onRequest, selfName } = tables.host
     this.#host = tables.host
     this.#budget = calls.part()
@@ -66,6 +66,7 @@ export class OpenRuns implements Part {
       histories: this.histories,
       holds: this.#holds,
       isLeaving: () => this.table.handOver.isLeaving,
+      isCutOff,
       write: (note) => this.table.writeNote(note),
       exchange: (note) => this.#exchange(note),
     }

@@ -34,12 +34,12 @@ export class OwnRuns {
     this.#renewal = new Deadline(parts.clock, () => this.#renew())
   }
 
-  begin(job: string, plannedMs: Millis, attempt: number): EndRun {
+  begin(job: string, start: Pick<Run, 'plannedMs' | 'attempt' | 'token'>): EndRun {
     const { clock, isLeaving, selfName: member, write } = this.#parts
     const startMs = clock.now()
     const own: OwnRun = {
       job,
-      run: { member, plannedMs, attempt, startMs, forMs: 0, result: 'started' },
+      run: { member, startMs, forMs: 0, result: 'started', ...start },
     }
     this.#runs.add(own)
     this.#renewal.by(startMs + RENEW_MS)
@@ -47,7 +47,7 @@ export class OwnRuns {
     return (result, error) => {
       const errorType = result === 'failed' ? typeOf(error) : undefined
       const forMs = Math.round(clock.now() - startMs)
-      own.run = { member, plannedMs, attempt, startMs, forMs, result, errorType }
+      own.run = { member, startMs, forMs, result, errorType, ...start }
       if (!isLeaving()) this.#runs.delete(own)
       write(this.#recordOf(own))
     }

@@ -52,12 +52,13 @@ export function readRecord(value: unknown, nowMs: Millis): JobRecord {
 
 /** Undefined for a result that only a later release knows. */
 function readRun(value: unknown, nowMs: Millis): Run | undefined {
-  const { member, plannedMs, attempt, ageMs, forMs, result, errorType } = fieldsOf(value)
+  const { member, plannedMs, attempt, token, ageMs, forMs, result, errorType } = fieldsOf(value)
   if (!Object.hasOwn(STATE_BY_RESULT, textOf(result))) return undefined
   return {
     member: textOf(member),
     plannedMs: numberOf(plannedMs, -DATE_MS_MAX, DATE_MS_MAX),
     attempt: numberOf(attempt, 0, Number.MAX_SAFE_INTEGER),
+    token: token === undefined ? undefined : numberOf(token, 0, Number.MAX_SAFE_INTEGER),
     startMs: nowMs - numberOf(ageMs, 0, DATE_MS_MAX),
     forMs: forMs === undefined ? undefined : numberOf(forMs, 0, DATE_MS_MAX),
     result: result as Run['result'],

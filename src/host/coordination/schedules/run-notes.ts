@@ -24,15 +24,19 @@ export interface PlannedRun {
 }
 
 /** The counts that limit the repeats of a run. */
-export interface RunCounts {
-  /** How often it has begun. Counted only with `takeOver`. */
+interface RunCounts {
+  /** How often it has begun. A punctual first try counts only with `takeOver`. */
   readonly starts: number
   /** How often its process called `leave()` while it was at work. */
   readonly leaves: number
 }
 
-export interface Note extends PlannedRun, RunCounts {
+/** What the replicas know of a run. */
+export interface RunStatus extends RunCounts, Pick<PlannedRun, 'runner'> {
   readonly isOver: boolean
+}
+
+export interface Note extends PlannedRun, RunStatus {
   /** It is over, and has never finished. */
   readonly isLost: boolean
   readonly untilMs: Millis

@@ -4,11 +4,11 @@
 // Any member writes a change to its own table. The hand-over sends the row to its owners, which merge it, and then
 // drops it here unless this member is one of them.
 
-import { warnOnce } from '../../base/warning-limit.ts'
+import { warnEachMinute, warnOnce } from '../../base/warning-limit.ts'
 import type { TableHandOver } from '../hand-over/hand-over.ts'
 import type { TableHost } from '../hand-over/table.ts'
 import type { Tables } from '../hand-over/tables.ts'
-import type { JobRecord } from './job-record.ts'
+import { type JobRecord, secondRunsOf } from './job-record.ts'
 import { JobRecords, RECORDS_MAX } from './job-records.ts'
 import { readRow, writeRow } from './row-format.ts'
 import { JOBS_MAX, type Note, REPLICAS, RunNotes } from './run-notes.ts'
@@ -18,6 +18,8 @@ const TABLE = 'hearsay:schedule-rows'
 const ARRIVAL_MS = 1000
 const NOTES_FULL = `this node keeps the runs of ${JOBS_MAX} scheduled jobs and forgets the oldest; give runOnce fewer names`
 const RECORDS_FULL = `this node keeps the history of ${RECORDS_MAX} scheduled jobs and forgets the oldest; give runOnce fewer names`
+const SECOND_RUN =
+  'a scheduled job has run more than once for one planned time; check its effects, and what paused or cut off these members'
 
 export class ScheduleTable {
   readonly notes = new RunNotes()
@@ -94,8 +96,20 @@ export class ScheduleTable {
   }
 
   #keepRecord(record: JobRecord): boolean {
+    this.#logSecondRuns(record)
     const { isNews, hasEvicted } = this.records.merge(record, this.#host.clock.now())
     if (hasEvicted) warnOnce(this.#host.logger, { job: record.job }, RECORDS_FULL)
     return isNews
+  }
+
+  /** No runner can see the other run, so the member at which their records meet reports it. */
+  #logSecondRuns(news: JobRecord): void {
+    const { job } = news
+    const known = this.records.get(job, this.#host.clock.now())
+    for (const runs of known ? secondRunsOf(known, news) : []) {
+      const plannedFor = new Date(runs[0]?.plannedMs ?? 0).toISOString()
+      const members = runs.map(({ member }) => member)
+      warnEachMinute(this.#host, { job, plannedFor, members }, SECOND_RUN, `${job} ${plannedFor}`)
+    }
   }
 }

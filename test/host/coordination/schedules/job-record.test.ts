@@ -30,6 +30,23 @@ function ordersOf<T>(items: readonly T[]): T[][] {
   )
 }
 
+test('two starts of one member with the same count stay apart, and the later token is the last', () => {
+  const first = { plannedMs: 0, attempt: 1, token: 7 }
+  const copies = [
+    // An outage has delayed this record.
+    recordWith(60_000, 'interrupted', first),
+    recordWith(50_000, 'started', { ...first, token: 8 }),
+    recordWith(50_000, 'succeeded', { ...first, token: 8 }),
+  ].map((record) => readRecord(writeRecord(record, NOW_MS), NOW_MS))
+  for (const order of ordersOf(copies)) {
+    const record = order.reduce((known, news) => merged(known, news, NOW_MS))
+    expect(historyOf(record, VIEW)).toMatchObject({
+      last: { result: 'succeeded' },
+      lastFailure: { result: 'interrupted' },
+    })
+  }
+})
+
 test('late and repeated copies give the same history in each order', () => {
   const copies = [
     recordWith(10_000, 'started'),
