@@ -15,7 +15,7 @@ import {
 } from './api-storm/plan.ts'
 import type { Outcome } from './api-storm/run.ts'
 import { shrink } from './api-storm/shrink.ts'
-import { groupsOf, planOf, WORKLOADS } from './api-storm/workloads/all.ts'
+import { groupsOf, NAMED_GROUPS, planOf, WORKLOADS } from './api-storm/workloads/all.ts'
 import { spreadOver } from './support/pool.ts'
 
 const PLANS = 'build/storms'
@@ -24,7 +24,7 @@ const NAMES = Object.keys(WORKLOADS)
 
 const flags = readFlags(
   'npm run verify api-storm -- [--seeds 200] [--from 1] [--seed S] [--plan FILE] [--only A,B [--large | --wide]] [--deploy] [--shrink 3] [--workers 2]',
-  `Checks the guarantees of the public API under random faults. --deploy plays only deployments. --only takes ${NAMES.join(', ')}; or else council, slow-start or failed-start.`,
+  `Checks the guarantees of the public API under random faults. --deploy plays only deployments. --only takes ${NAMES.join(', ')}; or else one of ${NAMED_GROUPS.join(', ')}.`,
 )
 
 const only = flags.text('only', '')
@@ -76,14 +76,8 @@ function readPlans(): readonly Plan[] {
   const file = flags.text('plan', '')
   if (file !== '') return [readPlan(file)]
   const plansOf = (seed: number) => {
-    if (
-      only === 'council' ||
-      only === 'histories' ||
-      only === 'slow-member' ||
-      only === 'slow-start' ||
-      only === 'failed-start'
-    )
-      return [planOf(seed, only)]
+    const named = NAMED_GROUPS.find((group) => group === only)
+    if (named !== undefined) return [planOf(seed, named)]
     if (only !== '') return [draw(seed, only.split(','))]
     if (isDeploy) return [planOf(seed, 'deployments')]
     return groupsOf(seed).map((group) => planOf(seed, group))

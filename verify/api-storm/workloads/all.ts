@@ -90,7 +90,7 @@ const GROUPS = {
   slow: [drawSlowPlan, ['warnings']],
   'slow-member': [drawSlowMember, ['slow-member']],
   histories: [drawHistoryPlan, ['histories']],
-  'mixed histories': [
+  'mixed-histories': [
     drawHistoryPlan,
     ['histories', 'jobs', 'singletons', 'locks', 'channels', 'limits'],
   ],
@@ -100,6 +100,9 @@ const GROUPS = {
 } as const
 
 type Group = keyof typeof GROUPS
+
+/** `--only` plays these with their own plans. */
+export const NAMED_GROUPS: readonly Group[] = ['council', 'histories', 'mixed-histories', 'slow-member', 'slow-start', 'failed-start']
 
 /** The length is prime to 10, since the last digit of a seed decides its network. */
 const IN_TURN: readonly Group[] = ['all', 'messages', 'all', 'jobs', 'all', 'messages', 'jobs']
@@ -111,7 +114,7 @@ export function groupsOf(seed: number): readonly Group[] {
   const rare = seed % 40 === 20 ? 'flood' : seed % 10 === 5 ? 'slow' : undefined
   const beside = seed % 8 === 1 ? 'slow-member' : undefined
   const start = seed % 4 === 0 ? 'slow-start' : seed % 4 === 2 ? 'failed-start' : undefined
-  const history = Math.floor(seed / 2) % 2 === 0 ? 'histories' : 'mixed histories'
+  const history = Math.floor(seed / 2) % 2 === 0 ? 'histories' : 'mixed-histories'
   return ([first, second, rare, beside, start, 'council', history] as const).filter(
     (group) => group !== undefined,
   )
