@@ -7,7 +7,8 @@ type Row = Omit<Mutant, 'patches'> & Patch
 
 const HALVES = { workloads: ['quorums'], faults: [['halves', 6000, 15_000]], restMs: 0 } as const
 const SPLIT = { workloads: ['singletons'], faults: [['partition', 5000, 70_000]] } as const
-const ROLL = [['roll', 8000, 4000]] as const
+/** So late that a new process gets no seat before an old one leaves. */
+const ROLL = [['roll', 20_000, 4000]] as const
 /** Members without a seat hear of no claim or token but their own. */
 const ONE_SEAT = ['service', 'worker', 'worker'] as const
 const CLOCKS = [
