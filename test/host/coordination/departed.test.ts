@@ -121,13 +121,10 @@ test('a trustee that was paused does not take the process for ended', async () =
   expect(next.atMs).toBeUndefined()
 })
 
-test.for([
-  { why: 'has a quorum', quorum: 'majority', options: {} },
-  { why: 'is behind proxies', quorum: undefined, options: { tcpOnly: true } },
-] as const)('after an exit, a lock that $why waits for its lease, as after a kill', async (one) => {
-  await using cluster = await livingOn(one.options, 4)
-  await leaveInSection(cluster, forEver, one.quorum)
-  const next = nextHolder(cluster, 'n2', one.quorum)
+test('behind proxies, a lock waits for its lease after an exit, as after a kill', async () => {
+  await using cluster = await livingOn({ tcpOnly: true }, 4)
+  await leaveInSection(cluster, forEver)
+  const next = nextHolder(cluster, 'n2')
   cluster.kill('n1')
   await cluster.run(25_000)
   expect(next.atMs).toBeUndefined()

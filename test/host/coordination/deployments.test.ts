@@ -2,6 +2,7 @@
 
 import { describe, expect, test } from 'vitest'
 import { type SimCluster, simCluster } from '../../../src/testing/index.ts'
+import { messagesOf, settled } from './rig.ts'
 
 const GREEN = ['a', 'b', 'c', 'd', 'e', 'f']
 const leave = (cluster: SimCluster, names: readonly string[]) =>
@@ -53,10 +54,11 @@ test('a job that finishes while its node leaves stays finished', async () => {
   expect(await cluster.complete(cluster.node('n2').claim('job'))).toBe(false)
 })
 
-test('a cluster without jobs sends no requests for them', async () => {
-  await using cluster = await simCluster({ nodes: 3 })
-  await cluster.run(10_000)
-  expect(cluster.nodes.map((node) => node.metrics().link_messages_sent_total)).toEqual([0, 0, 0])
+test('a cluster without jobs sends no requests once it has its council', async () => {
+  await using cluster = await settled({ nodes: 3 })
+  const before = messagesOf(cluster)
+  await cluster.run(300_000)
+  expect(messagesOf(cluster)).toBe(before)
 })
 
 test('a leave reports a job that goes on, and keys that no member took', async () => {

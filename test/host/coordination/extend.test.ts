@@ -27,18 +27,35 @@ test.for([
 )
 
 test.for([
-  [undefined, 31_000],
-  [4000, 7000],
+  [undefined, 120_000, 140_000],
+  [4000, 0, 7000],
 ] as const)(
-  'with leaseMs %s, a lost host frees an extended lock within %i ms',
-  async ([leaseMs, withinMs]) => {
+  'with leaseMs %s, a lost host frees a lock that was extended to two minutes after %i to %i ms',
+  async ([leaseMs, leastMs, withinMs]) => {
     await using cluster = await quiet(4)
     const lock = await cluster.complete(cluster.node('n1').acquire('k', { ttlMs: 2000, leaseMs }))
-    await lock.extend(3_600_000)
+    await cluster.complete(lock.extend(120_000))
+    const fromMs = cluster.nowMs
     cluster.crash('n1')
-    await cluster.complete(cluster.node('n2').acquire('k'), { withinMs })
+    const next = cluster.node('n2').acquire('k', { timeoutMs: withinMs })
+    await cluster.complete(next, { withinMs })
+    expect(cluster.nowMs - fromMs).toBeGreaterThanOrEqual(leastMs)
   },
 )
+
+test('a silent holder keeps a lock for its whole ttlMs, and a killed one frees it at once', async () => {
+  await using cluster = await quiet(3)
+  const { signal } = await cluster.complete(cluster.node('n1').acquire('k', { ttlMs: 120_000 }))
+  const next = cluster.node('n2').acquire('k', { timeoutMs: 200_000 })
+  cluster.freeze('n1', 100_000)
+  await cluster.run(110_000)
+  expect([signal.aborted, await cluster.complete(cluster.node('n3').holder('k'))]).toEqual([
+    false,
+    'n1',
+  ])
+  cluster.kill('n1')
+  await cluster.complete(next, { withinMs: 1000 })
+})
 
 /** A lock of one second, with a lease of five, whose other voters block. */
 async function besideBlock(blockMs: number) {
@@ -79,7 +96,9 @@ test('an extension that waits ends with its node, and the signal aborts', async 
 test('a lock that is lost before its ttlMs names the options in its error and in the log', async () => {
   const lines: string[] = []
   await using cluster = await settled({ nodes: 2, options: { logger: loggerTo(lines) } })
-  const { signal } = await cluster.complete(cluster.node('n1').acquire('k', { ttlMs: 600_000 }))
+  const { signal } = await cluster.complete(
+    cluster.node('n1').acquire('k', { ttlMs: 600_000, leaseMs: 30_000 }),
+  )
   cluster.freeze('n1', 28_000)
   await cluster.run(28_100)
   for (const text of [signal.reason.message, lines.join('\n')])

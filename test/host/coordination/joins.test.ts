@@ -73,8 +73,8 @@ test('one of several tries wins while members join', async () => {
 })
 
 test.for([
-  { when: 'members disagree on the nearest voter', seed: 2, newcomers: 3, gapMs: 60 },
-  { when: 'a withdrawn one is handed over', seed: 4, newcomers: 2, gapMs: 100 },
+  { when: 'three members take seats', seed: 2, newcomers: 3, gapMs: 60 },
+  { when: 'two members take seats', seed: 4, newcomers: 2, gapMs: 100 },
 ])('one of several tries wins while $when', async ({ seed, newcomers, gapMs }) => {
   await using cluster = await settled({ nodes: 4, delayMs: 20, seed })
   const nodes = [...cluster.nodes]
@@ -84,8 +84,6 @@ test.for([
     nodes.push(cluster.start(`new${at}`))
     await cluster.run(gapMs)
   }
-  // Each member begins to count a newcomer a second after it has learned of it.
-  await cluster.run(900)
   for (const key of keys) {
     const hold = () => sleep(cluster, won.push(key) && 60_000)
     for (const { lock } of nodes) lock(key, hold, { timeoutMs: 0 }).catch(() => {})
@@ -95,7 +93,7 @@ test.for([
   expect(won.sort()).toEqual(keys.sort())
 })
 
-test('the wait of members that all start together does not count against the time limit', async () => {
+test('members that all start together meet short time limits', async () => {
   await using cluster = await simCluster({ nodes: 3 })
   const { lock, once } = cluster.node('n2')
   const held = () => sleep(cluster, 50).then(() => 'ran')
@@ -105,7 +103,6 @@ test('the wait of members that all start together does not count against the tim
     ...[1, 2].map(() => once('k', held, { wait: true, timeoutMs: 200 }).then(() => 'ran')),
   ]
   expect(await cluster.complete(Promise.all(calls))).toEqual(['ran', 'ran', 'ran', 'ran'])
-  expect(cluster.nowMs).toBeGreaterThan(2000)
 })
 
 test.each([

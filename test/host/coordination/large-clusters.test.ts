@@ -8,7 +8,7 @@ import { tablesOf } from '../../../src/host/coordination/hand-over/tables.ts'
 import { parentsOf } from '../../../src/host/coordination/leases/lines/line-tree.ts'
 import type { Node } from '../../../src/index.ts'
 import type { SimCluster } from '../../../src/testing/index.ts'
-import { loggerTo, type Run, recordedJob, settled } from './rig.ts'
+import { loggerTo, type Run, recordedJob, seatsOf, settled } from './rig.ts'
 
 const KEYS = Array.from({ length: 40 }, (_, i) => `key ${i}`)
 const linksOf = ({ nodes }: SimCluster) =>
@@ -25,7 +25,8 @@ async function hitAll(cluster: SimCluster, name: string): Promise<number[]> {
 
 test('a singleton and a rate limit on each of 50 members connect no member to half of them', async () => {
   await using cluster = await settled({ nodes: 50 })
-  await cluster.run(8000)
+  // The roll call of the start connects one member to all, for a minute.
+  await cluster.run(70_000)
   const runs: Run[] = []
   for (const node of cluster.nodes) {
     node.singleton('poller', recordedJob(cluster, runs, node.name))
@@ -42,8 +43,10 @@ test('a singleton and a rate limit on each of 50 members connect no member to ha
 
 test('a lower parent in a line sends no rumor, and its waiter outlasts its quick restart', async () => {
   await using cluster = await settled({ nodes: 50 })
-  const parentOf = (node: Node) => parentsOf(tablesOf(node).host, 'hearsay:singleton poller')[0]
-  const [first = '', , , parent = ''] = cluster.node('n1').owners('hearsay:singleton poller', 4)
+  const key = 'hearsay:singleton poller'
+  const seats = new Rendezvous(await seatsOf(cluster)).nearest(key, 5)
+  const parentOf = (node: Node) => parentsOf(tablesOf(node).host, seats, key)[0]
+  const [first = '', , , parent = ''] = seats
   const waiter = cluster.nodes.find((node) => parentOf(node) === parent) as Node
   const runs: Run[] = []
   const stop = cluster.node(first).singleton('poller', recordedJob(cluster, runs, first))

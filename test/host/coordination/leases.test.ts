@@ -88,20 +88,23 @@ test('a call whose job outlasts each lease rejects after three runs', async () =
 })
 
 test.each([
-  [quorum, 2],
-  [3, 2],
-  [4, 0],
+  [quorum, undefined, 1],
+  [3, undefined, 1],
+  [4, undefined, 0],
+  [3, 'allow', 2],
+  [4, 'allow', 0],
 ] as const)(
-  'with a sixth member on the small side of five, quorum %s runs on %i sides',
-  async (quorum, sides) => {
-    await using cluster = await simCluster({ nodes: 5 })
+  'with a sixth member on the small side of five, quorum %s and splitBrain %s run on %i sides',
+  async (quorum, splitBrain, sides) => {
+    await using cluster = await simCluster({ nodes: 5, options: { splitBrain, logger: false } })
     await cluster.run(10_000)
     cluster.partition(['n3', 'n4', 'n5'])
     await cluster.run(40_000)
     cluster.start('n6')
     await cluster.run(20_000)
     const claims = cluster.nodes.map((node) => node.claim('job', { quorum }).catch(() => false))
-    expect((await cluster.complete(Promise.all(claims))).filter(Boolean)).toHaveLength(sides)
+    const results = await cluster.complete(Promise.all(claims), { withinMs: 70_000 })
+    expect(results.filter(Boolean)).toHaveLength(sides)
   },
 )
 
@@ -113,11 +116,13 @@ test('a lease that the caller has set holds against silence without a quorum', a
   expect([runs.length, first.signal.aborted]).toEqual([1, false])
 })
 
-test('a holder that restarts at another address loses its key without asking for it', async () => {
+test('a holder that restarts at another address keeps its key until its lease ends, since it may still run', async () => {
   await using cluster = await simCluster({ nodes: 3 })
   const { runs, first } = await migrate(cluster, {})
   await cluster.run(1000)
   cluster.crash(first.name)
   cluster.start(first.name, undefined, { newAddress: true })
+  await cluster.run(25_000)
+  expect(runs).toHaveLength(1)
   await cluster.until(() => runs.length === 2, { withinMs: 10_000 })
 })

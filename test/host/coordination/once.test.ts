@@ -142,8 +142,8 @@ describe('the key of a job', () => {
 })
 
 describe('in a partition', () => {
-  test('each side runs the job once', async () => {
-    const rig = await OnceRig.make({ nodes: 5, seed: 8 })
+  test('each side runs the job once if a split brain is allowed', async () => {
+    const rig = await OnceRig.make({ nodes: 5, seed: 8, splitBrain: 'allow' })
     rig.cluster.partition(['n1', 'n2'])
     await rig.cluster.run(40_000)
     await rig.all('report')
@@ -183,18 +183,18 @@ describe('in a partition', () => {
     await rig.cluster.run(90_000)
     rig.cluster.crash('n5')
     await rig.cluster.run(10_000)
-    await rig.all('report', { quorum: 'majority' })
+    await rig.all('report', { timeoutMs: 20_000 })
     expect(rig.runnersOf('report')).toEqual([expect.stringMatching(/n3|n4/)])
     await rig.cluster.close()
   })
 
-  test('two equal halves run nothing with a majority as quorum', async () => {
+  test('one of two equal halves runs the job', async () => {
     const rig = await OnceRig.make({ nodes: 4, seed: 10 })
     rig.cluster.partition(['n1', 'n2'])
     await rig.cluster.run(40_000)
-    const results = await rig.all('report', { quorum: 'majority' })
-    expect(results.map((result) => result !== false && result.ran)).toEqual(Array(4).fill(false))
-    expect(rig.runs.size).toBe(0)
+    const results = await rig.all('report', { timeoutMs: 20_000 })
+    expect(results.filter((result) => result === false)).toHaveLength(2)
+    expect(rig.runnersOf('report')).toHaveLength(1)
     await rig.cluster.close()
   })
 })

@@ -5,7 +5,7 @@ import { type Run, recordedJob, settled } from './rig.ts'
 
 const KEYS = [...'abcdef']
 
-test('the jobs and singletons of a failed member are free at a newcomer that never knew it, and its locks are not', async () => {
+test('a newcomer that never knew a failed member runs its jobs when their leases end', async () => {
   const cluster = await settled({ nodes: 3 })
   const [lost, other, runs] = [cluster.node('n3'), cluster.node('n1'), [] as Run[]]
   for (const key of KEYS) {
@@ -22,13 +22,13 @@ test('the jobs and singletons of a failed member are free at a newcomer that nev
   await cluster.run(2500)
   expect(fresh.members().map(({ name }) => name)).not.toContain('n3')
   expect(runs).toEqual([])
-  await cluster.run(2000)
-  const results = await cluster.complete(Promise.all(KEYS.map((key) => fresh.once(key, () => {}))))
-  expect(results.filter(({ ran }) => !ran)).toEqual([])
-  expect(runs).toHaveLength(KEYS.length)
   await expect(cluster.complete(fresh.acquire('lock', { timeoutMs: 0 }))).rejects.toMatchObject({
     reason: 'busy',
   })
+  const results = await cluster.complete(Promise.all(KEYS.map((key) => fresh.once(key, () => {}))))
+  expect(results.filter(({ ran }) => !ran)).toEqual([])
+  await cluster.run(1000)
+  expect(runs).toHaveLength(KEYS.length)
   await cluster.close()
 })
 

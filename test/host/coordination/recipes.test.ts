@@ -5,13 +5,11 @@ import { settled } from './rig.ts'
 
 const options = { logger: false } as const
 
-test.for([
-  [true, false],
-  [false, true],
-] as const)(
-  'two scripts with outboundOnly %s vanish, and a short lease of a pair aborts: %s',
-  async ([outboundOnly, aborts]) => {
+test.for([true, false])(
+  'two scripts with outboundOnly %s vanish, and a short lease of a pair goes on',
+  async (outboundOnly) => {
     await using cluster = await settled({ nodes: 2, options })
+    await cluster.run(20_000)
     const scripts = ['cron-1', 'cron-2']
     for (const name of scripts) cluster.start(name, { outboundOnly, ...options })
     await cluster.run(5000)
@@ -19,7 +17,7 @@ test.for([
     const { signal } = await cluster.complete(cluster.node('n1').acquire('k', { leaseMs: 5000 }))
     for (const name of scripts) cluster.crash(name)
     await cluster.run(15_000)
-    expect(signal.aborted).toBe(aborts)
+    expect(signal.aborted).toBe(false)
   },
 )
 

@@ -6,7 +6,7 @@ import { surveyOf } from '../../../src/agent/activity/survey.ts'
 import { checkJobs } from '../../../src/agent/doctor/job-check.ts'
 import { Random } from '../../../src/core/index.ts'
 import { tablesOf } from '../../../src/host/coordination/hand-over/tables.ts'
-import { RunNews } from '../../../src/host/coordination/leases/protocol/run-news.ts'
+import { RunNews } from '../../../src/host/coordination/leases/voter/run-news.ts'
 import { activityOf } from '../../../src/host/reports/activity/activity.ts'
 import { loggerTo, OnceRig, type Run, recordedJob, settled } from './rig.ts'
 
@@ -28,27 +28,21 @@ test('each job runs once while all members block for seconds at a time', async (
   expect(keys.filter((key) => rig.runnersOf(key).length !== 1)).toEqual([])
 })
 
-test.each(['isAsked', 'isTentative'])(
-  'a run with %s that never begins makes a call wait, or reject',
-  async (flag) => {
-    await using cluster = await settled({ nodes: 2 })
-    const { once } = cluster.node('n1')
-    const isOpen = vi.spyOn(RunNews.prototype, 'ask').mockResolvedValue('open')
-    onTestFinished(() => isOpen.mockRestore())
-    const put = [5000, 500_000].map((ttlMs) => ({
-      key: `k${ttlMs}`,
-      run: 'x',
-      holder: 'n2',
-      ttlMs,
-      [flag]: true,
-    }))
-    await cluster.complete(tablesOf(cluster.node('n2')).host.request('n1', 'hearsay:once', { put }))
-    expect(await cluster.complete(once('k5000', () => {}))).toMatchObject({ ran: true })
-    await expect(
-      cluster.complete(once('k500000', () => {}, { timeoutMs: 20_000 })),
-    ).rejects.toThrow('did not decide')
-  },
-)
+test('a run that never begins makes a call wait, or reject', async () => {
+  await using cluster = await settled({ nodes: 2 })
+  const { once } = cluster.node('n1')
+  const isOpen = vi.spyOn(RunNews.prototype, 'ask').mockResolvedValue(undefined)
+  onTestFinished(() => isOpen.mockRestore())
+  const requests = [5000, 500_000].map((ttlMs) => ({
+    put: { key: `k${ttlMs}`, run: 'x', holder: 'n2', ttlMs, isTentative: true },
+  }))
+  const { request } = tablesOf(cluster.node('n2')).host
+  await cluster.complete(request('n1', 'hearsay:vote', { termId: '', requests }))
+  expect(await cluster.complete(once('k5000', () => {}))).toMatchObject({ ran: true })
+  await expect(cluster.complete(once('k500000', () => {}, { timeoutMs: 20_000 }))).rejects.toThrow(
+    'did not decide',
+  )
+})
 
 test('after a run that threw, a waiting call takes over', async () => {
   await using cluster = await settled({ nodes: 3 })

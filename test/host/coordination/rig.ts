@@ -1,5 +1,7 @@
 // A virtual cluster whose nodes ask to run the same jobs. `runs` lists the members that ran each one.
 
+import { COUNCIL_REQUEST, readAnswer } from '../../../src/host/coordination/council/messages.ts'
+import { tablesOf } from '../../../src/host/coordination/hand-over/tables.ts'
 import type { OnceOptions, OnceResult, OnceRun } from '../../../src/index.ts'
 import { type SimCluster, type SimClusterOptions, simCluster } from '../../../src/testing/index.ts'
 
@@ -75,6 +77,20 @@ export async function settled(options: SimClusterOptions): Promise<SimCluster> {
   const cluster = await simCluster(options)
   await cluster.run(3000)
   return cluster
+}
+
+/** The names of the seats in the latest term that any node knows, the first seat in front. */
+export async function seatsOf(
+  cluster: SimCluster,
+  names = cluster.names,
+): Promise<readonly string[]> {
+  const poll = async (name: string) => {
+    const { request } = tablesOf(cluster.node(name)).host
+    return readAnswer((await request(name, COUNCIL_REQUEST, { op: 'poll' })).text).term ?? []
+  }
+  const terms = (await cluster.complete(Promise.all(names.map(poll)))).flat()
+  const [latest] = terms.sort((one, other) => (one.id < other.id ? 1 : -1))
+  return latest?.seats.map(({ name }) => name) ?? []
 }
 
 export function messagesOf({ nodes }: SimCluster): number {

@@ -29,16 +29,16 @@ test.each([undefined, 'majority'] as const)(
     void stops.get(holder())?.()
     await cluster.until(() => runs.length === 3, { withinMs: 200 })
     cluster.crash(holder())
-    await cluster.until(() => runs.length === 4, { withinMs: quorum ? 32_000 : 15_000 })
+    await cluster.until(() => runs.length === 4, { withinMs: 32_000 })
     await cluster.run(60_000)
     expect([runs.length, running().length]).toEqual([4, 1])
   },
 )
 
 test.each([undefined, 1])(
-  'one of two runs aborts after a partition, with quorum %s',
+  'one of two runs aborts after an allowed split brain, with quorum %s',
   async (quorum) => {
-    await using cluster = await simCluster({ nodes: 5 })
+    await using cluster = await simCluster({ nodes: 5, splitBrain: 'allow' })
     const { running, holder } = await poll(cluster, { quorum })
     cluster.partition([holder()])
     await cluster.until(() => running().length === 2)
