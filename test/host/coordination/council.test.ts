@@ -168,7 +168,7 @@ test('fencing tokens grow through wrong clocks, a deployment and a partition', a
       await cluster.complete(node.lock('k', ({ token }) => tokens.push(token)))
     }
   }
-  cluster.skew('n1', 120_000)
+  cluster.skewClock('n1', 120_000)
   await takeTurns()
   for (const name of cluster.names) {
     await cluster.complete(cluster.start(`new-${name}`).ready())

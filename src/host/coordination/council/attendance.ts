@@ -11,6 +11,8 @@ import type { Absentee } from './messages.ts'
 import { isQuorum, type Seat, type Term } from './term.ts'
 
 const REMEMBERED_MAX = 4096
+/** The verdicts that one partition causes fall within this time. */
+const VERDICT_MS = 60_000
 /** Release 0.10.0 announces the first version, and has no council. Any release announces the second if its tags are full. */
 const [OUTDATED_VERSION, SHORT_VERSION] = [14, 9]
 
@@ -46,8 +48,12 @@ export class Attendance {
   readonly #endByRun = new Map<string, End>()
   readonly #endedMsByAddress = new Map<string, Millis>()
   readonly #silentByAddress = new Map<string, Silent>()
-  /** Since when the seats of the term have had no quorum in the table. Without a term, they never had one. */
-  #quorumLostMs = Number.NEGATIVE_INFINITY
+  /** Since when the seats of the term have had no quorum in the table; Infinity while they have one. */
+  quorumLostMs = Number.NEGATIVE_INFINITY
+  /** When a member that accepts no connections last failed. */
+  leafSilentMs = Number.NEGATIVE_INFINITY
+  /** A quorum of the term was in contact with this node at this time. */
+  #contactMs = Number.NEGATIVE_INFINITY
 
   constructor(clock: Clock, roster: Roster) {
     this.#clock = clock
@@ -90,8 +96,13 @@ export class Attendance {
       this.#noteEnd(name, runId, status === 'left' ? 'left' : 'exited')
       this.#silentByAddress.delete(address)
       remember(this.#endedMsByAddress, address, nowMs)
-    } else if (!isLeaf && !this.#silentByAddress.has(address))
-      remember(this.#silentByAddress, address, { name, address, sinceMs: nowMs })
+    } else if (isLeaf) this.leafSilentMs = nowMs
+    else this.noteSilence({ name, address })
+  }
+
+  noteSilence({ name, address }: Absentee): void {
+    if (!this.#silentByAddress.has(address))
+      remember(this.#silentByAddress, address, { name, address, sinceMs: this.#clock.now() })
   }
 
   #noteEnd(name: string, runId: number | undefined, end: End): void {
@@ -174,13 +185,28 @@ export class Attendance {
 
   /** Call it after each change of a seat, and with `isNew` for each new term. */
   checkQuorum(term: Term, isNew: boolean): void {
-    if (isQuorum(term, this.mayLive)) this.#quorumLostMs = Number.POSITIVE_INFINITY
-    else if (isNew || this.#quorumLostMs > this.#clock.now()) this.#quorumLostMs = this.#clock.now()
+    const nowMs = this.#clock.now()
+    const hadQuorum = this.quorumLostMs > nowMs
+    if (isQuorum(term, this.mayLive)) this.quorumLostMs = Number.POSITIVE_INFINITY
+    else if (isNew || hadQuorum) this.quorumLostMs = nowMs
+    if (isNew) this.#contactMs = nowMs
+    else if (hadQuorum && this.quorumLostMs === nowMs) this.#contactMs = this.#lastContactMs(term)
+  }
+
+  /** In a partition, members fail in any order. So the verdicts on the seats do not show how long they were reached. */
+  #lastContactMs(term: Term): Millis {
+    const nowMs = this.#clock.now()
+    const seenMs = (seat: Seat) =>
+      this.#roster.isSelf(seat.name) ? nowMs : (this.#roster.view(seat.name)?.seenMs ?? 0)
+    const times = term.seats
+      .map(seenMs)
+      .filter((atMs) => isQuorum(term, (seat) => seenMs(seat) >= atMs))
+    return Math.max(this.#contactMs, nowMs - VERDICT_MS, ...times)
   }
 
   /** The council has gone on without this member, and so has not passed its seats to it. */
   isExcused({ sinceMs }: Silent): boolean {
-    return sinceMs < this.#quorumLostMs
+    return this.quorumLostMs === Number.POSITIVE_INFINITY || sinceMs <= this.#contactMs
   }
 }
 

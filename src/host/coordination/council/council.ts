@@ -11,7 +11,7 @@ import type { Alarm } from '../../base/clock.ts'
 import { Rendezvous } from '../../base/rendezvous.ts'
 import type { TableHost } from '../hand-over/table.ts'
 import { Acceptor } from './acceptor.ts'
-import { Envoy, type Records } from './envoy.ts'
+import { ANSWER_MS, Envoy, type Records } from './envoy.ts'
 import { Fence } from './fence.ts'
 import { Listing, type ListingParts } from './listing.ts'
 import {
@@ -87,8 +87,7 @@ export class Council {
     this.#host = host
     this.#startMs = clock.now()
     this.#alarm = clock.alarm(() => this.#ring())
-    const onFenced = () => this.#fence.mayEnd && this.doubt()
-    this.#fence = new Fence({ host, attendance, listing, ownSeat: () => this.#ownSeat, onFenced })
+    this.#fence = new Fence({ host, attendance, listing, onMayEnd: () => this.doubt() })
     host.onRequest(COUNCIL_REQUEST, ({ text }) => {
       const question = readQuestion(text)
       this.hear(question.term)
@@ -106,14 +105,24 @@ export class Council {
     return this.#ownSeat !== undefined
   }
 
+  /** Whether some calls may have begun in an earlier term. */
+  get isFresh(): boolean {
+    return this.#host.clock.now() < this.#adoptedMs + ANSWER_MS
+  }
+
   /** Whether the votes of this node count in its term. */
   get isVoting(): boolean {
-    return this.#ownSeat !== undefined && !this.#acceptor.isChanging && !this.isBarred
+    return (
+      this.#ownSeat !== undefined &&
+      !this.#acceptor.isChanging &&
+      !this.#fence.isUp &&
+      !this.isBarred
+    )
   }
 
   /** Others may grant keys without this council, so its holders must stop. */
   get isBarred(): boolean {
-    return this.#fence.isUp || this.#parts.attendance.outdated.size > 0
+    return this.#fence.isDropped || this.#parts.attendance.outdated.size > 0
   }
 
   /** Why calls find no quorum, with the next step; undefined if that is unknown. */
@@ -196,7 +205,7 @@ export class Council {
     if (this.isSeat && attendance.isUnchecked(name)) this.inform(name)
     this.#isStale = true
     this.#followOutdated()
-    this.#fence.watch()
+    if (change === 'failed' && isSeat) this.#fence.check()
     this.#plan()
     return hasRestarted
   }
@@ -293,9 +302,8 @@ export class Council {
     this.#isStale = true
     this.obstacle = undefined
     envoy.failures = 0
-    if (term.origin !== before?.origin) this.#fence.isUp = false
     attendance.checkQuorum(term, true)
-    this.#fence.watch()
+    if (this.#state !== 'closed') this.#fence.follow(this.#ownSeat, term.origin !== before?.origin)
     this.#plan()
     for (const listener of this.#listeners) listener()
   }

@@ -6,7 +6,14 @@ import { isUnsupported } from '../../network/links/errors.ts'
 import type { TableHost } from '../hand-over/table.ts'
 import type { Acceptor } from './acceptor.ts'
 import type { Attendance } from './attendance.ts'
-import { type Answer, COUNCIL_REQUEST, type Page, type Question, readAnswer } from './messages.ts'
+import {
+  type Answer,
+  COUNCIL_REQUEST,
+  PAGE_ROWS_MAX,
+  type Page,
+  type Question,
+  readAnswer,
+} from './messages.ts'
 
 /** The time for an answer. It doubles after failed steps, since members may only be busy or far away. */
 export const ANSWER_MS = 1000
@@ -20,6 +27,12 @@ export interface Records {
   page(since: number): Page
   /** Throws if a row is wrong. */
   merge(rows: readonly unknown[]): void
+}
+
+/** A claim that changes moves to the end of the table. So a copy is `whole` only up to a page that was not full. */
+interface Cursor {
+  next: number
+  whole: number
 }
 
 export type Answers = ReadonlyMap<string, Answer>
@@ -37,7 +50,7 @@ export class Envoy {
   /** The steps that have failed in a row. */
   failures = 0
   readonly #parts: EnvoyParts
-  readonly #cursorsByProcess = new Map<string, { pulled: number; pushed: number }>()
+  readonly #cursorsByProcess = new Map<string, { pulled: Cursor; pushed: Cursor }>()
 
   constructor(parts: EnvoyParts) {
     this.#parts = parts
@@ -82,12 +95,14 @@ export class Envoy {
 
   /** Merges the claims that the member had when it gave this answer. Returns whether all have arrived. */
   async pull(name: string, { process, version }: Answer): Promise<boolean> {
-    const cursors = this.#cursorsOf(process)
-    while (name !== this.#parts.host.selfName && cursors.pulled < version) {
-      const answer = await this.ask(name, { op: 'pull', since: cursors.pulled })
+    const { host, records } = this.#parts
+    const { pulled } = this.#cursorsOf(process)
+    while (name !== host.selfName && pulled.whole < version) {
+      const answer = await this.ask(name, { op: 'pull', since: pulled.next })
       if (answer?.process !== process || answer.page === undefined) return false
-      this.#parts.records.merge(answer.page.rows)
-      cursors.pulled = Math.max(cursors.pulled + 1, answer.page.version)
+      records.merge(answer.page.rows)
+      advance(pulled, answer.page)
+      if (answer.page.rows.length < PAGE_ROWS_MAX) return pulled.whole >= version
     }
     return true
   }
@@ -95,24 +110,32 @@ export class Envoy {
   /** Sends the claims that this node has now. Returns whether that process has confirmed all. */
   async push(name: string, process: string): Promise<boolean> {
     const { host, records } = this.#parts
-    const [cursors, { version }] = [this.#cursorsOf(process), records]
-    while (name !== host.selfName && cursors.pushed < version) {
-      const page = records.page(cursors.pushed)
+    const [{ pushed }, { version }] = [this.#cursorsOf(process), records]
+    while (name !== host.selfName && pushed.whole < version) {
+      const page = records.page(pushed.next)
       const answer = await this.ask(name, { op: 'push', rows: page.rows })
       if (answer?.process !== process) return false
-      cursors.pushed = Math.max(cursors.pushed, page.version)
+      advance(pushed, page)
     }
     return true
   }
 
   #cursorsOf(process: string) {
-    const cursors = this.#cursorsByProcess.get(process) ?? { pulled: 0, pushed: 0 }
+    const cursors = this.#cursorsByProcess.get(process) ?? {
+      pulled: { next: 0, whole: 0 },
+      pushed: { next: 0, whole: 0 },
+    }
     this.#cursorsByProcess.delete(process)
     this.#cursorsByProcess.set(process, cursors)
     const [oldest = ''] = this.#cursorsByProcess.keys()
     if (this.#cursorsByProcess.size > CURSORS_MAX) this.#cursorsByProcess.delete(oldest)
     return cursors
   }
+}
+
+function advance(cursor: Cursor, { rows, version }: Page): void {
+  cursor.next = Math.max(cursor.next, version)
+  if (rows.length < PAGE_ROWS_MAX) cursor.whole = Math.max(cursor.whole, version)
 }
 
 /** Runs a task for each member at once. Resolves with the results when all have ended, or the results are enough. */

@@ -1,77 +1,100 @@
-// Stops the votes of a seat that the seeds have dropped while members are missing. listing.ts has the reason.
+// Stops the votes of a listed seat from which other members may have taken over. listing.ts has the reason.
+//
+// The seat looks itself up while members are missing. A paused process cannot do that, so a long pause fences it too.
+// Invariant: that holds at once after the pause, before any timer has run.
 
 import type { Millis } from '../../../core/index.ts'
 import type { Alarm } from '../../base/clock.ts'
 import type { TableHost } from '../hand-over/table.ts'
 import type { Attendance } from './attendance.ts'
-import { type Listed, type Listing, LOOK_UP_MS } from './listing.ts'
+import { BLIND_MS, type Listed, type Listing, LOOK_UP_MS } from './listing.ts'
 import type { Seat } from './term.ts'
 
 export interface FenceParts {
   readonly host: TableHost
   readonly attendance: Attendance
   readonly listing: Listing
-  readonly ownSeat: () => Seat | undefined
-  /** Called after each look-up while this seat is fenced. */
-  readonly onFenced: () => void
+  /** Called after each look-up at which a roll call can end the fence. */
+  readonly onMayEnd: () => void
 }
 
 export class Fence {
-  isUp = false
+  /** The seeds have dropped this seat, or give no answer. */
+  isDropped = false
   /** The last look-up has listed only members, so a roll call can end the fence. */
   mayEnd = false
   readonly #parts: FenceParts
   readonly #alarm: Alarm
-  #state: 'idle' | 'watching' | 'closed' = 'idle'
-  #sinceMs: Millis = 0
+  /** The seat of this node, if the seeds have listed it. */
+  #seat: Seat | undefined
+  #hasPaused = false
+  #isLookingUp = false
+  /** By the wall clock, since the monotonic one may stop while a machine is suspended. */
+  #awakeMs: Millis = 0
+  #missingSinceMs: Millis | undefined
 
   constructor(parts: FenceParts) {
     this.#parts = parts
-    this.#alarm = parts.host.clock.alarm(() => void this.#lookUp())
+    this.#alarm = parts.host.clock.alarm(() => this.check())
   }
 
-  /** Call it when a member has failed, or the term has changed. */
-  watch(): void {
-    if (this.#state !== 'idle' || !this.#isNeeded) return
-    this.#state = 'watching'
-    this.#sinceMs = this.#parts.host.clock.now()
-    this.#alarm.set(this.#sinceMs)
+  get isUp(): boolean {
+    this.#hasPaused ||= this.#seat !== undefined && this.#wallMs() >= this.#awakeMs + BLIND_MS
+    return this.isDropped || this.#hasPaused
+  }
+
+  /** Follows the seat of this node in a new term. After a roll call, or without a seat, the fence has no reason. */
+  follow(seat: Seat | undefined, isFounded: boolean): void {
+    if (isFounded || seat === undefined || !this.isUp) {
+      this.isDropped = this.#hasPaused = this.mayEnd = false
+      this.#awakeMs = this.#wallMs()
+    }
+    this.#seat = seat?.listedBy === undefined ? undefined : seat
+    this.check()
+  }
+
+  /** Call it when a member has failed. */
+  check(): void {
+    const { attendance, host } = this.#parts
+    if (this.#seat === undefined) return this.#alarm.clear()
+    const isNeeded = this.isUp || attendance.silent.length > 0
+    this.#awakeMs = this.#wallMs()
+    this.#alarm.set(host.clock.now() + LOOK_UP_MS)
+    this.#missingSinceMs = isNeeded ? (this.#missingSinceMs ?? host.clock.now()) : undefined
+    if (this.#missingSinceMs === undefined) return
+    this.isDropped ||= this.#parts.listing.isBlind(this.#missingSinceMs)
+    if (!this.#isLookingUp) void this.#lookUp()
   }
 
   close(): void {
-    this.#state = 'closed'
-    this.#alarm.clear()
+    this.follow(undefined, false)
   }
 
-  get #isNeeded(): boolean {
-    const { attendance, ownSeat } = this.#parts
-    return ownSeat()?.listedBy !== undefined && (this.isUp || attendance.silent.length > 0)
+  #wallMs(): Millis {
+    const { clock } = this.#parts.host
+    return clock.now() + clock.wallOffset()
   }
 
   async #lookUp(): Promise<void> {
-    const { host, listing, onFenced } = this.#parts
-    const listed = await listing.lookUp()
-    if (this.#state === 'closed') return
-    this.#state = this.#isNeeded ? 'watching' : 'idle'
-    if (this.#state === 'idle') return
-    this.#alarm.set(host.clock.now() + LOOK_UP_MS)
-    if (listed === undefined) this.isUp ||= listing.isBlind(this.#sinceMs)
-    else this.#judge(listed)
-    if (this.isUp) onFenced()
+    this.#isLookingUp = true
+    const listed = await this.#parts.listing.lookUp()
+    this.#isLookingUp = false
+    if (listed === undefined || this.#seat === undefined) return
+    this.#judge(listed, this.#seat)
+    if (this.isUp && this.mayEnd) this.#parts.onMayEnd()
   }
 
   /** Only listed members take over. So a seat need not stop while all of these are on its side. */
-  #judge({ targetByAddress }: Listed): void {
-    const { attendance, host, listing, ownSeat } = this.#parts
+  #judge({ targetByAddress }: Listed, own: Seat): void {
+    const { attendance, host, listing } = this.#parts
     const members = new Set(
       [...host.roster.names].map((name) => String(host.roster.view(name)?.address)),
     )
-    const hasStrangers = [...targetByAddress.keys()].some(
-      (address) =>
-        !members.has(address) && !attendance.hasEndedAt(address, Number.NEGATIVE_INFINITY),
-    )
+    const isStranger = (address: string) =>
+      !members.has(address) && !attendance.hasEndedAt(address, Number.NEGATIVE_INFINITY)
+    const hasStrangers = [...targetByAddress.keys()].some(isStranger)
     this.mayEnd = !hasStrangers
-    if (!targetByAddress.has(ownSeat()?.address ?? '')) this.isUp ||= hasStrangers
+    if (!targetByAddress.has(own.address)) this.isDropped ||= hasStrangers
     else if (!this.isUp)
       for (const silent of attendance.silent)
         if (attendance.isExcused(silent) && listing.isDelisted(silent.address))

@@ -14,7 +14,7 @@ import type { ResolveSeeds } from '../../members/resolver.ts'
 export const DELISTED_MS = 65_000
 export const LOOK_UP_MS = 5000
 /** A seat is fenced after this time without an answer. Others forget what they have seen after as long. */
-const BLIND_MS = 30_000
+export const BLIND_MS = 30_000
 const CHANGING_SEED = /^(dns:|srv:(?!\d+$)|join\(\))/
 
 export interface Listed {

@@ -23,7 +23,7 @@ export function obstacleText(obstacle: Obstacle): string {
     case 'starting':
       return 'a seed has just started, and a running cluster may be about to find it; try again'
     case 'leases':
-      return 'all voters have ended, and a silent member may still hold a lease; work goes on within 30 s'
+      return 'most voters have ended, and a silent member may still hold a lease; work goes on within 30 s'
     case 'only-leaves':
       return 'no living member accepts connections, so none can vote; start one without outboundOnly'
   }

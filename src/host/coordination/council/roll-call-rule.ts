@@ -20,7 +20,7 @@ export interface RollCallFacts {
   readonly seeds: SeedFacts | undefined
   /** A running cluster may be about to find a member. */
   readonly isSought: boolean
-  /** No seat has answered, and a member that may hold a lease fell silent less than a lease ago. */
+  /** A member that may hold a lease fell silent less than a lease ago. */
   readonly mayLackLeases: boolean
 }
 

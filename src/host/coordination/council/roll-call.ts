@@ -7,7 +7,6 @@ import {
   type Config,
   type JoinFailure,
   type JoinTarget,
-  type Millis,
   type Reads,
 } from '../../../core/index.ts'
 import type { Commands } from '../../base/async/commands.ts'
@@ -63,6 +62,7 @@ export async function callRoll(parts: RollCallParts, known: Answers): Promise<Ro
   const listed = await listing.lookUp()
   const call = new RollCall(parts, listed)
   await call.dial(known)
+  call.noteStrangers(known)
   const early = judgeRollCall(call.facts(known, []))
   const isInVain = early !== undefined && openTerms(known.values()).length > 0 && !host.roster.isFew
   if (isInVain || early?.kind === 'outdated') return { obstacle: early as Obstacle }
@@ -90,11 +90,15 @@ class RollCall {
   async dial(answers: Answers): Promise<void> {
     const present = this.#present()
     const missing = this.#missing(answers).map(({ address }) => address)
-    const isExcused = this.#excuses(answers)
+    // An excuse only makes the silence of an address harmless. It may have been given a seat, and answer again.
+    const excused = this.#parts.attendance.silent
+      .slice(-DIALS_MAX / 2)
+      .map(({ address }) => address)
+    const cachedMs = this.#parts.host.clock.now() - DELISTED_MS
     const listed = [...(this.#listed?.targetByAddress.keys() ?? [])].filter(
-      (one) => !isExcused(one),
+      (address) => !this.#parts.attendance.hasEndedAt(address, cachedMs),
     )
-    const open = [...new Set([...missing, ...listed])].filter(
+    const open = [...new Set([...missing, ...excused, ...listed])].filter(
       (address) => !present.has(address) && !this.#findingByAddress.has(address),
     )
     while (open.length > 0) {
@@ -133,20 +137,45 @@ class RollCall {
     const { allowsSplit, attendance, host } = this.#parts
     const all = [...answers.values()]
     const hasTerm = all.some(({ term }) => term !== undefined)
-    const seats = seatsOf(answers)
     const absent = this.#missing(answers).filter((one) => !this.#hasGone(one, answers))
     const isLate = ({ name }: Absentee) => host.roster.names.has(name) && !answers.has(name)
-    const lately = ({ sinceMs }: { sinceMs: Millis }) => host.clock.now() < sinceMs + LEASE_MS
+    const present = this.#present()
+    const returning = attendance.silent.filter(
+      ({ address }) => this.#findingByAddress.get(address) === 'reached' && !present.has(address),
+    )
     return {
       allowsSplit,
       hasTerm,
-      unheard: [...new Set([...unheard, ...absent.filter(isLate).map(({ name }) => name)])],
+      unheard: [
+        ...new Set([
+          ...unheard,
+          ...[...absent.filter(isLate), ...returning].map(({ name }) => name),
+        ]),
+      ],
       outdated: [...attendance.outdated],
       absent: absent.filter((one) => !isLate(one)),
       seeds: this.#seedFacts(answers, hasTerm),
       isSought: all.some(({ isSought }) => isSought) || this.#mayMeetOthers(),
-      mayLackLeases: hasTerm && !seats.some(isIn(answers)) && attendance.silent.some(lately),
+      mayLackLeases: hasTerm && this.#mayLackLeases(answers),
     }
+  }
+
+  /** The missing seats are a quorum, so a lease may be known only to its holder. */
+  #mayLackLeases(answers: Answers): boolean {
+    const { attendance, host } = this.#parts
+    const silent = attendance.silent.filter(({ address }) => !this.#refused.has(address))
+    const lacksLeaf = [...host.roster.leaves].some((name) => !answers.has(name))
+    const sinceMs = [attendance.leafSilentMs, ...silent.map((one) => one.sinceMs)]
+    if (lacksLeaf && Number.isFinite(attendance.quorumLostMs)) sinceMs.push(attendance.quorumLostMs)
+    return sinceMs.some((atMs) => host.clock.now() < atMs + LEASE_MS)
+  }
+
+  /** A listed instance that gives no answer may have been given a seat. It gets the time of a seat to fence itself. */
+  noteStrangers(answers: Answers): void {
+    const { attendance, listing } = this.#parts
+    if (listing.source === '' || seatsOf(answers).length === 0) return
+    for (const address of this.#seedFacts(answers, true)?.silent ?? [])
+      if (this.#findingByAddress.has(address)) attendance.noteSilence({ name: address, address })
   }
 
   /** The seats that have not answered, and the silent members that may have got a seat. */

@@ -1,6 +1,6 @@
 // Fencing tokens. A caller proposes its clock in microseconds, and a seat votes only for a token above its mark for
 // the key. Two quorums share a seat, so each grant of a key has a higher token than all before. A new term inherits
-// the highest mark. Only when all members have ended together does the clock alone keep the order.
+// the highest mark. Only when a quorum of the seats and the holder end together does the clock alone keep the order.
 
 import type { Clock } from '../../base/clock.ts'
 import { hashOf } from '../../base/rendezvous.ts'
@@ -8,12 +8,18 @@ import { hashOf } from '../../base/rendezvous.ts'
 /** The marks of earlier keys merge into one floor. A token below it costs a repeated vote. */
 const MARKS_MAX = 10_000
 
+interface Mark {
+  token: number
+  /** The mark before, which returns if the bid is withdrawn. */
+  readonly before: number
+}
+
 export class Tokens {
   /** The highest token that this node has proposed, voted for or heard of. */
   highest = 0
   readonly #clock: Clock
-  #marks = new Map<number, number>()
-  #earlierMarks = new Map<number, number>()
+  #marks = new Map<number, Mark>()
+  #earlierMarks = new Map<number, Mark>()
   #floor = 0
   /** The highest token when `#marks` was begun. */
   #earlierHighest = 0
@@ -38,11 +44,17 @@ export class Tokens {
   /** Returns whether the token is above the mark of the key, and then makes it the mark. */
   admit(key: string, token: number): boolean {
     const hash = hashOf(key).low >> 1
-    const mark = this.#marks.get(hash) ?? this.#earlierMarks.get(hash) ?? 0
-    if (token <= Math.max(mark, this.#floor)) return false
+    const before = (this.#marks.get(hash) ?? this.#earlierMarks.get(hash))?.token ?? 0
+    if (token <= Math.max(before, this.#floor)) return false
     this.hear(token)
-    if (this.#marks.set(hash, token).size === MARKS_MAX) this.#retireMarks()
+    if (this.#marks.set(hash, { token, before }).size === MARKS_MAX) this.#retireMarks()
     return true
+  }
+
+  /** Takes the token of a withdrawn bid back. The bids of quick losers would otherwise outrun those of a slow caller. */
+  withdraw(key: string, token: number): void {
+    const mark = this.#marks.get(hashOf(key).low >> 1)
+    if (mark?.token === token) mark.token = mark.before
   }
 
   /** Admits no token up to this one, for any key. */

@@ -75,6 +75,10 @@ export class Roster {
     return this.#ownAddress
   }
 
+  isSelf(name: string): boolean {
+    return name === this.#parts.selfName
+  }
+
   /** Whether a member is in the roster. This node counts in any case. */
   lives(name: string): boolean {
     return this.#names.has(name) || name === this.#parts.selfName

@@ -20,8 +20,13 @@ import { Run, type RunParts } from './run.ts'
 
 /** The time for an answer doubles so often after undecided rounds, since members may only be busy. */
 const DOUBLINGS_MAX = 2
-/** A lock asks this often on its turn, and a try that the first seat has chosen. A rival may still be withdrawing. */
+/** A lock asks this often on its turn, since the release may not have reached all seats. */
 const ROUNDS_BESIDE_RIVAL = 4
+/**
+ * One of several tries at a free lock must win. So a try outlasts the others if the first seat has chosen it, and asks
+ * again while that seat may still do so. The times count in usual answers of that seat.
+ */
+const ANSWERS_OF_TRY = { kept: 32, nothing: 8, refused: 0 }
 
 export interface AttemptParts extends RunParts {
   readonly faults: Faults
@@ -47,8 +52,9 @@ export class Attempt {
   /** The outcome if the time ends during a further round. */
   #lastMiss: Miss | undefined
   #losses = 0
-  /** A round has shown no rival at the first seat. Other tries may have given up because of this one. */
-  #wasAhead = false
+  #firstLossMs: Millis | undefined
+  /** What the first seat has said to the present run. */
+  #first: LostVote['first'] = 'nothing'
   #isOver = false
 
   constructor(parts: AttemptParts, wait: CallWait, options: AttemptOptions) {
@@ -91,11 +97,11 @@ export class Attempt {
       const askMs = ASK_MS * 2 ** Math.min(doublings, DOUBLINGS_MAX)
       const verdict = await run.take(yields, { askMs, isOrdered: kind !== 'lock' || isTry })
       if (verdict.kind === 'won') return { kind: 'won', run }
-      this.#wasAhead ||= verdict.kind !== 'lost' || verdict.wasAhead
+      if (verdict.kind === 'lost' && verdict.first !== 'nothing') this.#first = verdict.first
       const miss = this.#judge(verdict)
-      // On its turn, a run keeps the votes that it has. Otherwise the line would give the next turn.
-      const keepsVotes =
-        miss === undefined && verdict.kind === 'lost' && this.#options.line === 'turn'
+      // Without its votes, the line would give the next turn, or the first seat would choose another try.
+      const isChosen = this.#options.line === 'turn' || (isTry && this.#first !== 'refused')
+      const keepsVotes = miss === undefined && verdict.kind === 'lost' && isChosen
       if (!keepsVotes || clock.now() >= endMs) this.#withdraw()
       if (miss !== undefined) return miss
       this.#lastMiss = this.#missOf(verdict)
@@ -110,6 +116,7 @@ export class Attempt {
   #withdraw(): void {
     this.#run?.release(false)
     this.#run = undefined
+    this.#first = 'nothing'
   }
 
   /** Undefined if the call bids again. */
@@ -138,10 +145,22 @@ export class Attempt {
     const mayRetry = ++this.#losses < ROUNDS_BESIDE_RIVAL
     if (to !== undefined && this.#isLeftOver(to) && this.#losses < 3 * ROUNDS_BESIDE_RIVAL)
       return false
-    if (isTry) return !(this.#wasAhead && mayRetry)
+    if (isTry) {
+      // In a new term, the rival may be the copy of a bid that is about to be withdrawn.
+      const isSure = this.#first !== 'refused' || !this.#parts.council.isFresh
+      const answers = ANSWERS_OF_TRY[isSure ? this.#first : 'nothing']
+      this.#firstLossMs ??= this.#parts.host.clock.now()
+      const isOver = this.#parts.host.clock.now() >= this.#firstLossMs + answers * this.#answerMs
+      return isOver || (to !== undefined && hasBegun(to))
+    }
     // If the rival withdraws, the line gives the next turn.
     if (line !== 'none') return !(line === 'turn' && kind === 'lock' && mayRetry)
     return to === undefined || isFinished(to) || (hasBegun(to) && this.#lives(to))
+  }
+
+  get #answerMs(): Millis {
+    const [first = ''] = this.#parts.council.seatsFor(this.#wait.call.key)
+    return this.#parts.host.paths.lateAfterMs(first)
   }
 
   /** Whether a claim is that of an earlier process at this node's address. The seats are about to free it. */
@@ -171,7 +190,8 @@ export class Attempt {
 
   /** With equal pauses, two runs would meet again. */
   #pauseMs(verdict: Verdict, rounds: number): Millis {
-    if (verdict.kind === 'lost' && this.#options.line === 'turn') return this.#losses
+    if (verdict.kind === 'lost' && this.#wait.call.isTry) return this.#answerMs / 2
+    if (verdict.kind === 'lost' && this.#options.line !== 'none') return this.#losses
     const halfMs = backOffMs(rounds, PAUSE_MS_MIN, PAUSE_MS_MAX) / 2
     return halfMs + this.#parts.random.below(halfMs)
   }

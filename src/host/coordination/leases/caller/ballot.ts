@@ -39,8 +39,8 @@ export interface LostVote {
   readonly kind: 'lost'
   /** The rival; undefined if the key is free, but other calls wait for it. */
   readonly to: Claim | undefined
-  /** A seat has voted for this run. */
-  readonly wasAhead: boolean
+  /** What the first seat for the key has said. */
+  readonly first: 'kept' | 'refused' | 'nothing'
 }
 
 export type Verdict =
@@ -57,6 +57,9 @@ export function holdRound(parts: BallotParts, round: Round): Promise<Verdict> {
   return new Promise((resolve) => new Ballot(parts, round, resolve).begin())
 }
 
+/** `kept`: the member has the claim, but its answer is no vote in this term. */
+type State = 'asked' | 'late' | 'voted' | 'kept' | 'refused' | 'silent'
+
 class Ballot implements Counter {
   readonly askMs: Millis
   readonly #parts: BallotParts
@@ -65,13 +68,11 @@ class Ballot implements Counter {
   /** The seats come first. */
   readonly #members: readonly string[]
   readonly #isGrant: boolean
-  readonly #stateByMember = new Map<
-    string,
-    'asked' | 'late' | 'voted' | 'kept' | 'refused' | 'silent'
-  >()
+  readonly #stateByMember = new Map<string, State>()
   readonly #cancels: (() => void)[] = []
   #resolve: ((verdict: Verdict) => void) | undefined
   #kept = 0
+  #hasWon = false
   #rival: Claim | undefined
   /** Why a seat has given no vote, if not because of a rival. */
   #refusal: 'again' | 'barred' | 'full' | undefined
@@ -84,7 +85,7 @@ class Ballot implements Counter {
     this.#resolve = resolve
     this.#term = parts.council.term
     this.#members = round.minimum > 1 ? [...new Set([...seats, ...parts.host.roster.names])] : seats
-    this.#isGrant = round.request.token !== undefined
+    this.#isGrant = !hasBegun(round.request.put)
   }
 
   begin(): void {
@@ -99,25 +100,36 @@ class Ballot implements Counter {
     // A late seat counts the time of a finished key from a later moment. A second copy corrects that.
     if (wasLate && reply !== undefined && isFinished(request.put))
       this.#parts.client.send(member, request)
+    const state = this.#stateOf(reply, result)
+    this.#stateByMember.set(member, state)
+    if (this.#hasWon && state === 'refused') this.#reportWin(member)
     if (this.#resolve === undefined) return
     if (reply?.isBarred) this.#refusal = 'barred'
-    if (result === 'kept') {
-      this.#kept++
-      this.#stateByMember.set(
-        member,
-        reply?.votes && reply.termId === this.#term?.id ? 'voted' : 'kept',
-      )
-    } else if (result === 'awaited' || typeof result === 'object') {
-      this.#stateByMember.set(member, 'refused')
-      if (result !== 'awaited' && (this.#rival === undefined || hasBegun(result)))
-        this.#rival = result
-      if (this.#isGrant && this.#isFinalRefusal(member)) return this.#lose()
-    } else {
-      this.#stateByMember.set(member, 'silent')
-      if (result === 'low' || result === 'full')
-        this.#refusal ??= result === 'low' ? 'again' : 'full'
-    }
-    this.#advance()
+    if (result === 'kept') this.#kept++
+    if (result === 'low' || result === 'full') this.#refusal ??= result === 'low' ? 'again' : 'full'
+    if (
+      state === 'refused' &&
+      typeof result === 'object' &&
+      (this.#rival === undefined || hasBegun(result))
+    )
+      this.#rival = result
+    if (state === 'refused' && this.#isGrant && this.#isFinalRefusal(member)) this.#lose()
+    else this.#advance()
+  }
+
+  /** Outside its term, a seat may order the calls differently, or have a bid that is about to be withdrawn. */
+  #stateOf(reply: Reply | undefined, result: Result | undefined): State {
+    const votes = reply?.votes === true && reply.termId === this.#term?.id
+    if (result === 'kept') return votes ? 'voted' : 'kept'
+    if (typeof result === 'object') return votes || isFinished(result) ? 'refused' : 'silent'
+    return votes && result === 'awaited' ? 'refused' : 'silent'
+  }
+
+  /** A seat that had a loser's bid would take the lock for free, and give turns. A job reports its begin anyway. */
+  #reportWin(member: string): void {
+    const { isOrdered, request } = this.#round
+    if (this.#isGrant && !isOrdered)
+      this.#parts.client.send(member, { put: { ...request.put, stage: 'running' } })
   }
 
   #isFinalRefusal(member: string): boolean {
@@ -133,12 +145,12 @@ class Ballot implements Counter {
     if (this.#resolve === undefined) return
     const states = [...this.#stateByMember.values()]
     const isWaiting = states.includes('asked')
-    if (this.#isWon()) {
+    if (this.#parts.council.term !== this.#term) this.#end({ kind: 'again' })
+    else if (this.#isWon()) {
       const lacksFirst = this.#stateByMember.get(this.#members[0] ?? '') === 'asked'
       const lacksAny = isWaiting || states.includes('late')
       if (!(this.#round.awaitsAll ? lacksAny : lacksFirst)) this.#end({ kind: 'won' })
-    } else if (this.#parts.council.term !== this.#term) this.#end({ kind: 'again' })
-    else if (states.length < this.#members.length) {
+    } else if (states.length < this.#members.length) {
       const isOneByOne = this.#round.isOrdered && this.#kept === 0
       if (!isOneByOne || !isWaiting)
         this.#ask(this.#members.slice(states.length, isOneByOne ? states.length + 1 : undefined))
@@ -187,7 +199,9 @@ class Ballot implements Counter {
   }
 
   #lose(): void {
-    this.#end({ kind: 'lost', to: this.#rival, wasAhead: this.#kept > 0 })
+    const state = this.#stateByMember.get(this.#members[0] ?? '')
+    const first = state === 'voted' || state === 'kept' ? 'kept' : 'nothing'
+    this.#end({ kind: 'lost', to: this.#rival, first: state === 'refused' ? state : first })
   }
 
   #fail(): void {
@@ -205,6 +219,9 @@ class Ballot implements Counter {
 
   #end(verdict: Verdict): void {
     for (const cancel of this.#cancels) cancel()
+    this.#hasWon = verdict.kind === 'won'
+    for (const [member, state] of this.#hasWon ? this.#stateByMember : [])
+      if (state === 'refused') this.#reportWin(member)
     this.#resolve?.(verdict)
     this.#resolve = undefined
   }

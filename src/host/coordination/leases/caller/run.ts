@@ -57,6 +57,7 @@ export class Run {
       holder: selfName,
       address: stage === 'done' ? '' : roster.ownAddress,
       stage,
+      token: this.token,
       hasFailed,
       untilMs: clock.now() + ms,
     }
@@ -65,8 +66,8 @@ export class Run {
 
   take(yields: boolean, options: Pick<Round, 'askMs' | 'isOrdered'>): Promise<Verdict> {
     const known = this.#parts.voter.claimOf(this.call.key)
-    if (isFinished(known)) return Promise.resolve({ kind: 'lost', to: known, wasAhead: false })
-    return this.#ask({ put: this.bid, token: this.token, yields: yields || undefined }, options)
+    if (isFinished(known)) return Promise.resolve({ kind: 'lost', to: known, first: 'refused' })
+    return this.#ask({ put: this.bid, yields: yields || undefined }, options)
   }
 
   /** The first renewal also reports that the run has begun. */
@@ -104,7 +105,7 @@ export class Run {
   release(hasWon = true): void {
     const { client, council, host, runs } = this.#parts
     const { id: run, recipients } = this.#open
-    const request = { free: { key: this.call.key, run }, hasWon }
+    const request = { free: { key: this.call.key, run, token: this.token }, hasWon }
     runs.end(this.#open, host.clock.now())
     // The present seats may have received a copy.
     if (hasWon || council.term !== this.#term)

@@ -6,19 +6,16 @@ import { fieldsOf, listOf, numberOf, textOf } from '../../../base/fields.ts'
 import { readCount, readOptionalTerm } from '../../council/messages.ts'
 import type { Term } from '../../council/term.ts'
 import { LEASE_MS } from '../../hand-over/times.ts'
-import type { Claim } from './claims.ts'
+import type { Claim, KeyOfRun } from './claims.ts'
 
 export const VOTE_REQUEST = 'hearsay:vote'
 export const REQUESTS_MAX = 100
 export const KEY_LENGTH_MAX = 1024
 export const CLAIM_MS_MAX = 31 * 24 * 3_600_000
 
-export type KeyOfRun = Pick<Claim, 'key' | 'run'>
-
-/** Asks for a free key with a fencing token. Without one, it renews or finishes a run that has won. */
+/** A tentative claim is a bid for a free key. Any other renews or finishes a run that has won. */
 export interface Put {
   readonly put: Claim
-  readonly token?: number | undefined
   /** The run gets no vote while others wait for the key. */
   readonly yields?: boolean | undefined
 }
@@ -81,14 +78,13 @@ export function readRequests(text: string, now: Millis) {
 }
 
 function readRequest(value: unknown, now: Millis): ClaimRequest {
-  const { put, token, yields, free, hasWon, awaits } = fieldsOf(value)
-  if (put !== undefined) {
-    const proposed = token === undefined ? undefined : readCount(token)
-    return { put: readClaim(put, now), token: proposed, yields: yields === true }
+  const { put, yields, free, hasWon, awaits } = fieldsOf(value)
+  if (put !== undefined) return { put: readClaim(put, now), yields: yields === true }
+  const { key, run, token, patienceMs, hasBacklog, isFailing } = fieldsOf(free ?? awaits)
+  if (free !== undefined) {
+    const ended = { key: textOf(key, KEY_LENGTH_MAX), run: textOf(run), token: readCount(token) }
+    return { free: ended, hasWon: hasWon === true }
   }
-  const { key, run, patienceMs, hasBacklog, isFailing } = fieldsOf(free ?? awaits)
-  if (free !== undefined)
-    return { free: { key: textOf(key, KEY_LENGTH_MAX), run: textOf(run) }, hasWon: hasWon === true }
   return {
     awaits: {
       key: textOf(key, KEY_LENGTH_MAX),
@@ -118,15 +114,24 @@ export function readReply(text: string, now: Millis): Reply {
 }
 
 export function writeClaim(claim: Claim, now: Millis): object {
-  const { key, run, holder, address, stage, hasFailed } = claim
+  const { key, run, holder, address, stage, token, hasFailed } = claim
   const ttlMs = Math.min(Math.max(0, Math.ceil(claim.untilMs - now)), CLAIM_MS_MAX)
   if (stage === 'done')
-    return { key, run, holder, ttlMs, isDone: true, hasFailed: hasFailed || undefined }
-  return { key, run, holder, ttlMs, address, isTentative: stage === 'tentative' || undefined }
+    return { key, run, holder, token, ttlMs, isDone: true, hasFailed: hasFailed || undefined }
+  return {
+    key,
+    run,
+    holder,
+    token,
+    ttlMs,
+    address,
+    isTentative: stage === 'tentative' || undefined,
+  }
 }
 
 export function readClaim(value: unknown, now: Millis): Claim {
-  const { key, run, holder, address, isDone, isTentative, hasFailed, ttlMs } = fieldsOf(value)
+  const { key, run, holder, address, isDone, isTentative, hasFailed, token, ttlMs } =
+    fieldsOf(value)
   const unfinished = isTentative === true ? 'tentative' : 'running'
   return {
     key: textOf(key, KEY_LENGTH_MAX),
@@ -134,6 +139,7 @@ export function readClaim(value: unknown, now: Millis): Claim {
     holder: textOf(holder),
     address: textOf(address ?? ''),
     stage: isDone === true ? 'done' : unfinished,
+    token: readCount(token ?? 0),
     hasFailed: hasFailed === true,
     untilMs: now + numberOf(ttlMs, 0, CLAIM_MS_MAX),
   }

@@ -4,6 +4,7 @@
 // A claim is tentative, then running, and at last released or done. A lock is in use while its claim is still tentative.
 // Invariant: a claim stays until its own run or its time ends, and meanwhile no other run gets a vote for the key.
 // A copy from another seat may be that of a loser, and looks like a live run. So a key can have several claims.
+// A run that has won proves that all with lower tokens have lost or ended, and their claims go.
 // Released runs are remembered for a minute, since a late copy would take the key again.
 
 import type { Millis } from '../../../../core/index.ts'
@@ -22,10 +23,14 @@ export interface Claim {
   readonly holder: string
   readonly address: string
   readonly stage: Stage
+  /** Its fencing token. */
+  readonly token: number
   /** The job has ended with an error. */
   readonly hasFailed: boolean
   readonly untilMs: Millis
 }
+
+export type KeyOfRun = Pick<Claim, 'key' | 'run' | 'token'>
 
 interface Kept extends Claim {
   /** The version of the table at which the claim last changed. */
@@ -106,15 +111,12 @@ export class Claims {
     return this.#done.get(key, now) ?? others.find(hasBegun) ?? others[0]
   }
 
-  /**
-   * The run that keeps this member from confirming a renewal. A copy does not: the holder has won its key, so the other
-   * run has lost. A run with a vote of this term may still win with it.
-   */
-  rivalOf({ key, run }: Claim, term: string, now: Millis): Claim | undefined {
-    return this.#openOf(key, now).find((kept) => kept.run !== run && kept.votedIn === term)
+  /** The run that keeps this member from confirming a renewal. A later bid may still win, also in an earlier term. */
+  rivalOf({ key, run, token }: Claim, now: Millis): Claim | undefined {
+    return this.#openOf(key, now).find((kept) => kept.run !== run && kept.token >= token)
   }
 
-  hasVotedFor({ key, run }: Claim, term: string, now: Millis): boolean {
+  hasVotedFor({ key, run }: KeyOfRun, term: string, now: Millis): boolean {
     return this.#openOf(key, now).some((kept) => kept.run === run && kept.votedIn === term)
   }
 
@@ -123,7 +125,7 @@ export class Claims {
     if (claim.stage === 'done') return this.#keepDone(claim, now)
     const { key, run } = claim
     if (this.hasEnded(claim, now) || this.#done.get(key, now)?.run === run) return false
-    const open = this.#openOf(key, now)
+    const open = this.#openOf(key, now).filter((kept) => !hasBegun(claim) || !isBefore(kept, claim))
     const before = open.find((kept) => kept.run === run)
     const kept = this.#kept(
       before ? combine(before, claim) : claim,
@@ -140,8 +142,8 @@ export class Claims {
     const { key, run, untilMs } = claim
     const before = this.#done.get(key, now)
     // A short `ttlMs` may be over on arrival, or before a late copy of the lease comes.
-    if (untilMs < now + RELEASED_MS) this.release(key, run, now)
-    else this.#drop(key, run, now)
+    if (untilMs < now + RELEASED_MS) this.release(claim, now, true)
+    else this.#drop(claim, now, true)
     if (before?.run === run) {
       // The end of a finished key is fixed, and each delay of a copy adds to it. So the earliest is the most exact.
       Object.assign(before, { untilMs: Math.min(before.untilMs, untilMs) })
@@ -151,9 +153,9 @@ export class Claims {
   }
 
   /** Frees the key of a run that has ended unfinished. */
-  release(key: string, run: string, now: Millis): void {
-    this.#drop(key, run, now)
-    this.#released.setEvicting(run, { untilMs: now + RELEASED_MS }, now)
+  release(ended: KeyOfRun, now: Millis, hasWon: boolean): void {
+    this.#drop(ended, now, hasWon)
+    this.#released.setEvicting(ended.run, { untilMs: now + RELEASED_MS }, now)
   }
 
   /** Whether this member knows that a run has ended unfinished. */
@@ -170,14 +172,10 @@ export class Claims {
     return this.#open.get(key, now)?.claims.filter((claim) => !this.hasEnded(claim, now)) ?? NONE
   }
 
-  #drop(key: string, run: string, now: Millis): void {
-    const claims = this.#open.get(key, now)?.claims
-    if (claims?.some((claim) => claim.run === run))
-      this.#store(
-        key,
-        claims.filter((claim) => claim.run !== run),
-        now,
-      )
+  #drop(ended: KeyOfRun, now: Millis, hasWon: boolean): void {
+    const claims = this.#open.get(ended.key, now)?.claims
+    const stays = (kept: Claim) => kept.run !== ended.run && !(hasWon && isBefore(kept, ended))
+    if (claims?.every(stays) === false) this.#store(ended.key, claims.filter(stays), now)
   }
 
   #store(key: string, claims: readonly Kept[], now: Millis): boolean {
@@ -186,13 +184,17 @@ export class Claims {
     return true
   }
 
-  #kept({ key, run, holder, address, stage, hasFailed, untilMs }: Claim, votedIn: string): Kept {
+  #kept(
+    { key, run, holder, address, stage, token, hasFailed, untilMs }: Claim,
+    votedIn: string,
+  ): Kept {
     return {
       key,
       run,
       holder,
       address,
       stage,
+      token,
       hasFailed,
       untilMs,
       version: ++this.version,
@@ -202,6 +204,7 @@ export class Claims {
 }
 
 const NONE: readonly never[] = []
+const isBefore = (one: KeyOfRun, other: KeyOfRun) => one.token < other.token
 const endOf = ({ untilMs }: Claim) => untilMs
 
 export const hasBegun = ({ stage }: Claim): boolean => stage !== 'tentative'

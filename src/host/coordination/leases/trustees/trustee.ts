@@ -94,11 +94,11 @@ export class Trustee {
     while ((await holdRound(leases, round)).kind === 'again' && isOpen());
   }
 
-  #free({ key, run }: Claim): void {
+  #free({ key, run, token }: Claim): void {
     const { client, council, host } = this.#parts.leases
     this.#runs.delete(run)
     for (const member of new Set([...council.seatsFor(key), host.selfName]))
-      client.send(member, { free: { key, run }, hasWon: true })
+      client.send(member, { free: { key, run, token }, hasWon: true })
   }
 
   async #judge(process: string, alarm: Alarm): Promise<void> {

@@ -9,7 +9,6 @@ import { Deputy } from '../lines/deputy.ts'
 import { Lines } from '../lines/lines.ts'
 import {
   type ClaimRequest,
-  type KeyOfRun,
   type Put,
   type Reply,
   type Result,
@@ -17,7 +16,7 @@ import {
   VOTE_REQUEST,
   writeReply,
 } from '../protocol/claim-messages.ts'
-import { CLAIMS_MAX, type Claim, hasBegun, isFinished } from '../protocol/claims.ts'
+import { CLAIMS_MAX, type Claim, hasBegun, isFinished, type KeyOfRun } from '../protocol/claims.ts'
 import { BlockingRuns } from './blocking-runs.ts'
 import { RunNews, type RunNewsParts } from './run-news.ts'
 
@@ -75,8 +74,9 @@ export class Voter {
     const termId = term?.id ?? ''
     const results = requests.map((request): Result => {
       if ('put' in request) return this.#put(request, termId)
-      if ('free' in request) this.#free(request.free, request.hasWon)
-      else this.#deputy.add(from, request.awaits)
+      if ('awaits' in request) this.#deputy.add(from, request.awaits)
+      else if (request.hasWon) this.#free(request.free, true)
+      else this.#withdraw(request.free, termId)
       return 'kept'
     })
     const newer = termId > (callersTermId ?? termId) ? term : undefined
@@ -125,41 +125,48 @@ export class Voter {
       for (const claim of claims.copies(host.clock.now())) void this.#verify(claim)
   }
 
-  #put({ put: claim, token, yields }: Put, termId: string): Result {
+  #put({ put: claim, yields }: Put, termId: string): Result {
     const { claims, host, tokens } = this.#parts
     const nowMs = host.clock.now()
     if (isFinished(claim)) return this.#keep(claim, termId)
-    const rival =
-      token === undefined ? claims.rivalOf(claim, termId, nowMs) : claims.rivalOfBid(claim, nowMs)
+    const rival = hasBegun(claim) ? claims.rivalOf(claim, nowMs) : claims.rivalOfBid(claim, nowMs)
     if (rival !== undefined) {
       // The caller may be the successor of the holder.
       if (rival.holder === claim.holder && !isSameProcess(rival, claim)) void this.#verify(rival)
       this.#blocking.add(rival)
       return rival
     }
-    if (token === undefined) return this.#keep(claim, termId)
+    if (hasBegun(claim)) return this.#keep(claim, termId)
     if (claims.hasVotedFor(claim, termId, nowMs)) return 'kept'
     if (yields && this.lines.isAwaited(claim.key)) return 'awaited'
     if (claims.isFull(nowMs)) {
       warnEachMinute(host, { total: ++this.#refusedKeys }, FULL)
       return 'full'
     }
-    return tokens.admit(claim.key, token) ? this.#keep(claim, termId) : 'low'
+    return tokens.admit(claim.key, claim.token) ? this.#keep(claim, termId) : 'low'
   }
 
   #keep(claim: Claim, termId: string): Result {
     const { claims, host } = this.#parts
     if (!claims.keep(claim, host.clock.now(), termId)) return 'over'
     this.lines.keyChanged(claim.key, isFinished(claim) ? 'ended' : 'taken')
-    this.#deputy.keyChanged(claim.key, hasBegun(claim) ? undefined : claim.holder)
+    this.#deputy.keyChanged(claim.key, claim.holder)
     return 'kept'
   }
 
-  #free({ key, run }: KeyOfRun, hasWon: boolean): void {
+  /** Two runs may propose the same token, so only the one with the vote takes it back. */
+  #withdraw(bid: KeyOfRun, termId: string): void {
+    const { claims, host, tokens } = this.#parts
+    if (claims.hasVotedFor(bid, termId, host.clock.now())) tokens.withdraw(bid.key, bid.token)
+    this.#free(bid, false)
+  }
+
+  #free(ended: KeyOfRun, hasWon: boolean): void {
     const { claims, host } = this.#parts
-    const wasHeld = this.claimOf(key)?.run === run
-    claims.release(key, run, host.clock.now())
-    if (wasHeld) this.lines.keyChanged(key, hasWon ? 'ended' : 'withdrawn')
+    const { key } = ended
+    const before = this.claimOf(key)
+    claims.release(ended, host.clock.now(), hasWon)
+    if (before !== this.claimOf(key)) this.lines.keyChanged(key, hasWon ? 'ended' : 'withdrawn')
     this.#deputy.keyChanged(key)
   }
 
@@ -167,7 +174,7 @@ export class Voter {
   async #verify(claim: Claim): Promise<boolean> {
     if (isFinished(claim)) return true
     const news = await this.#news.ask(claim)
-    if (news === 'over') this.#free(claim, true)
+    if (news === 'over') this.#free(claim, hasBegun(claim))
     else if (news && (news.stage !== claim.stage || news.address !== claim.address))
       this.#keep(news, '')
     return news !== undefined
