@@ -6,8 +6,9 @@
 
 import type { JobHistory, JobRun } from 'hearsay/once'
 import { isShort } from '../outages.ts'
-import { type Call, NEVER, type Run, type World } from '../world.ts'
+import { type Call, NEVER, type Run, votes, type World } from '../world.ts'
 import { mayLoseRow, RECORD_MS } from './conditions.ts'
+import { hasCouncil } from './council.ts'
 import { ghostsIn } from './detection.ts'
 
 type Result = JobRun['result']
@@ -45,6 +46,7 @@ const ORIGIN_MS = 1_700_000_000_000
 /** A killed run shows as lost after this time at the latest. */
 const SILENCE_MS = 240_000
 const KEPT_RUNS = 10
+const COPIES = 3
 const LEASE_MS = 30_000
 /** Closer starts count in the order of their planned times. */
 const ORDER_MS = 2000
@@ -168,7 +170,9 @@ class Answer {
       const isMember = fromMs === eventMs ? world.isHealthy(stopMs, toMs) : stopMs > toMs
       return isMember && toMs <= Math.min(exitMs, atMs) && world.isHealthy(fromMs + 1, toMs)
     })
-    return couldReport && world.isHealthy(atMs, settledMs) && !mayLoseRow(world, eventMs, settledMs)
+    return (
+      couldReport && world.isHealthy(atMs, settledMs) && !mayLoseRecord(world, eventMs, settledMs)
+    )
   }
 
   /** A killed run shows as lost when its member has failed or its key is free, and after four minutes at the latest. */
@@ -185,8 +189,9 @@ class Answer {
       (tick) => tick.plannedMs === plannedMs && tick.atMs < run.exitMs && tick.run.stopMs > atMs,
     )
     const sinceMs = plannedStartOf(this.#job, plannedMs)
-    if (isAwaited && freeMs <= atMs && world.isHealthy(sinceMs, atMs))
-      return !mayLoseRow(world, sinceMs, atMs)
+    const isFree = freeMs <= atMs && hasCouncil(world, sinceMs, atMs)
+    if (isAwaited && isFree && world.isHealthy(sinceMs, atMs))
+      return !mayLoseRecord(world, sinceMs, atMs)
     return run.exitMs + SILENCE_MS + this.#reportMs <= atMs
   }
 
@@ -235,6 +240,20 @@ class Answer {
       if (kind === 'pause') world.judge('history is right after a pause')
     }
   }
+}
+
+/** A side of a partition may have all copies. If all its members stop before they meet the others, none can pass them on. */
+function mayLoseRecord(world: World, fromMs: number, toMs: number): boolean {
+  const hasLostSide = world.outagesIn(fromMs, toMs).some((outage) => {
+    const met = world.runs.filter(
+      (run) => votes(run) && run.startMs < outage.toMs && run.stopMs > outage.fromMs,
+    )
+    return met.some(({ name }) => {
+      const side = met.filter((run) => !outage.separates(name, run.name))
+      return side.length >= COPIES && side.every(({ stopMs }) => stopMs <= outage.overMs)
+    })
+  })
+  return hasLostSide || mayLoseRow(world, fromMs, toMs)
 }
 
 function plannedStartOf({ ticks }: Truth, plannedMs: number): number {
