@@ -60,7 +60,7 @@ export const errorTable = {
       release: {
         cause: 'The member runs another program, such as Serf.',
         retry: NOT_DELIVERED,
-        next: '[Upgrade](upgrading.md) that member.',
+        next: 'Send it only to members that run hearsay.',
       },
       invalid: {
         cause: 'A codec or schema refused the message.',
