@@ -148,7 +148,7 @@ test('an allowed split brain ends with one leader, and keeps the finished keys o
   ])
   cluster.heal()
   await cluster.until(() => cluster.viewsAgree())
-  await cluster.run(3000)
+  await cluster.run(11_000)
   expect([await claim('n4', 'left'), await claim('n2', 'right'), leaders().length]).toEqual([
     false,
     false,
@@ -181,4 +181,36 @@ test('fencing tokens grow through wrong clocks, a deployment and a partition', a
   await takeTurns()
   expect(tokens.every(Number.isSafeInteger)).toBe(true)
   expect(tokens).toEqual([...new Set(tokens)].sort((one, other) => one - other))
+})
+
+test('a claim that a partition interrupts after its vote is refused, and leaves its key free', async () => {
+  await using cluster = await quiet({ nodes: 3, delayMs: 20 })
+  const outcomes = Array.from({ length: 40 }, async (_, at) => {
+    await new Promise<void>((done) => cluster.after(5 * at, done))
+    return await cluster
+      .node('n3')
+      .claim(`k${at}`, { ttlMs: 3_600_000 })
+      .catch(() => 'refused')
+  })
+  await cluster.run(200)
+  cluster.partition(['n3'], { healMs: 20_000 })
+  const first = await cluster.complete(Promise.all(outcomes))
+  await cluster.run(60_000)
+  const refused = first.flatMap((outcome, at) => (outcome === 'refused' ? `k${at}` : []))
+  const again = await cluster.complete(
+    Promise.all(refused.map((key) => cluster.node('n3').claim(key))),
+  )
+  expect(new Set(again)).toEqual(new Set([true]))
+})
+
+test('a first seat that was paused while the other took over grants nothing when it resumes', async () => {
+  await using cluster = await quiet({ nodes: 2 })
+  const [paused = '', other = ''] = await seatsOf(cluster)
+  cluster.freeze(paused, 40_000)
+  await cluster.run(39_000)
+  cluster.partition([other])
+  await cluster.run(1000)
+  expect(await lockAt(cluster, paused)).not.toBe('ran')
+  cluster.heal()
+  expect(await lockAt(cluster, paused, 40_000)).toBe('ran')
 })

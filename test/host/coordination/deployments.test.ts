@@ -62,11 +62,12 @@ test('a cluster without jobs sends no requests once it has its council', async (
 })
 
 test('a leave reports a job that goes on, and keys that no member took', async () => {
-  await using cluster = await simCluster({ nodes: 2 })
+  await using cluster = await settled({ nodes: 1 })
   const node = cluster.node('n1')
   await cluster.complete(node.claim('done'))
   void node.once('endless', () => new Promise(() => {}))
-  await cluster.run(100)
+  await cluster.run(20_000)
+  await cluster.complete(cluster.start('n2').ready())
   cluster.block('tcp', ['n2'])
   const reports: unknown[] = []
   await cluster.complete(node.leave({ onUnfinished: (work) => reports.push(work) }))

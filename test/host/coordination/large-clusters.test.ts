@@ -43,6 +43,7 @@ test('a singleton and a rate limit on each of 50 members connect no member to ha
 
 test('a lower parent in a line sends no rumor, and its waiter outlasts its quick restart', async () => {
   await using cluster = await settled({ nodes: 50 })
+  await cluster.run(10_000)
   const key = 'hearsay:singleton poller'
   const seats = new Rendezvous(await seatsOf(cluster)).nearest(key, 5)
   const parentOf = (node: Node) => parentsOf(tablesOf(node).host, seats, key)[0]

@@ -1,7 +1,8 @@
 // Members wait for the rows of a leaver without polling it.
 
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { expressStore } from '../../../src/adapters/limits.ts'
+import { Envoy } from '../../../src/host/coordination/council/envoy.ts'
 import { simCluster } from '../../../src/testing/index.ts'
 
 const KEYS = Array.from({ length: 100 }, (_, at) => `client ${at}`)
@@ -31,6 +32,9 @@ test.each([[['n6']], [['n5', 'n6']]])(
   async (leavers) => {
     await using cluster = await counting()
     const before = cluster.sentBy('n1')
+    // As the first seat, n1 also fills the seats of the leavers.
+    const asks = vi.spyOn(Envoy.prototype, 'ask')
+    onTestFinished(() => asks.mockRestore())
     cluster.freeze('n2', 900)
     const leaves: Promise<unknown>[] = []
     for (const name of leavers) {
@@ -38,7 +42,8 @@ test.each([[['n6']], [['n5', 'n6']]])(
       await cluster.run(30)
     }
     expect(await cluster.msOf(() => Promise.all(leaves))).toBeLessThan(1500)
-    expect(cluster.sentBy('n1') - before).toBeLessThan(8 * leavers.length)
+    const forSeats = asks.mock.calls.filter(([name]) => name !== 'n1').length
+    expect(cluster.sentBy('n1') - before - forSeats).toBeLessThan(8 * leavers.length)
     expect(await cluster.hitAll()).toEqual(new Set([2]))
   },
 )

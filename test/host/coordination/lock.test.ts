@@ -204,7 +204,7 @@ test('without room in the budget, calls beyond 128 are refused until earlier one
   for (let round = 0; round < 2; round++) {
     const codes = Promise.all(Array.from({ length: 129 }, lock))
     await promisesSettled()
-    for (const ms of [3000, 100]) await promisesSettled().then(() => clock.run(ms))
+    for (let turn = 0; turn < 40; turn++) await promisesSettled().then(() => clock.run(100))
     expect((await codes).indexOf('HEARSAY_QUEUE_FULL')).toBe(128)
     // A call that has timed out counts until its vote has ended.
     for (let turn = 0; turn < 100; turn++) await promisesSettled().then(() => clock.run(1000))

@@ -34,7 +34,7 @@ test('a run that never begins makes a call wait, or reject', async () => {
   const isOpen = vi.spyOn(RunNews.prototype, 'ask').mockResolvedValue(undefined)
   onTestFinished(() => isOpen.mockRestore())
   const requests = [5000, 500_000].map((ttlMs) => ({
-    put: { key: `k${ttlMs}`, run: 'x', holder: 'n2', ttlMs, isTentative: true },
+    put: { key: `k${ttlMs}`, run: 'x', holder: 'n2', ttlMs, isTentative: true, token: 2 ** 52 },
   }))
   const { request } = tablesOf(cluster.node('n2')).host
   await cluster.complete(request('n1', 'hearsay:vote', { termId: '', requests }))
@@ -101,7 +101,7 @@ test('jobs without their majority reject, and appear in the log and in doctor un
   await cluster.run(20_000)
   expect(lines.filter((line) => line.includes('lacks its quorum'))).toHaveLength(2)
   expect(JSON.stringify(await findings())).toContain('poller (1 of 2 votes on n1)')
-  cluster.start('n2')
+  for (const name of ['n2', 'n3']) cluster.start(name)
   await cluster.until(() => node.metrics().jobs_running === 1, { withinMs: 5000 })
   expect(await findings()).toEqual([])
 })

@@ -154,7 +154,8 @@ export class Attempt {
       return isOver || (to !== undefined && hasBegun(to))
     }
     // If the rival withdraws, the line gives the next turn.
-    if (line !== 'none') return !(line === 'turn' && kind === 'lock' && mayRetry)
+    if (line !== 'none')
+      return !(line === 'turn' && kind === 'lock' && mayRetry && this.#first !== 'refused')
     return to === undefined || isFinished(to) || (hasBegun(to) && this.#lives(to))
   }
 

@@ -178,6 +178,11 @@ export class Lease {
     return isConfirmed
   }
 
+  /** Frees the key after `finish`. */
+  revoke(): void {
+    this.#parts.run.revoke()
+  }
+
   /** Frees the key for another run. */
   release(): void {
     if (this.#state === 'ended') return

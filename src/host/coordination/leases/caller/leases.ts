@@ -160,7 +160,10 @@ export class Leases implements AttemptParts {
     }
     const endMs = clock.now() + ttlMs
     const safeMs = LEASE_MS / 2 - lease.ageMs
-    if (!(await lease.finish(ttlMs, false, safeMs))) throw errorOf(call, { kind: 'undecided' })
+    if (!(await lease.finish(ttlMs, false, safeMs))) {
+      lease.revoke()
+      throw errorOf(call, { kind: 'undecided' })
+    }
     // If this process was paused in between, another node may have the key now.
     if (clock.now() < endMs) return true
     const text = `${titleOf(call)}: its ttlMs of ${ttlMs} was over before the members had answered; use a longer one`

@@ -22,8 +22,11 @@ export class Reports {
     this.#pauses = new WaitGroup(parts.host.clock)
   }
 
-  /** Resolves with false if the time of the claim or this node has ended before a quorum had it. */
-  async send(claim: Claim): Promise<boolean> {
+  /** Resolves with false if `isWanted` or this node has ended before a quorum had the claim. */
+  async send(
+    claim: Claim,
+    isWanted = () => this.#parts.host.clock.now() < claim.untilMs,
+  ): Promise<boolean> {
     const round = {
       request: { put: claim },
       askMs: ASK_MS,
@@ -35,8 +38,8 @@ export class Reports {
     this.open++
     try {
       for (let retries = 0; (await holdRound(this.#parts, round)).kind !== 'won'; retries++) {
-        if (retries > 0 && this.#parts.host.clock.now() >= claim.untilMs) return false
         await this.#pauses.pause(backOffMs(retries, PAUSE_MS_MIN, PAUSE_MS_MAX), {})
+        if (!isWanted()) return false
       }
       return true
     } catch {

@@ -98,7 +98,17 @@ export class Run {
     voter.keepOwn(claim)
     for (const member of this.#open.recipients)
       if (!seats.includes(member)) client.send(member, { put: claim })
-    return reports.send(claim)
+    return reports.send(claim, () => this.#open.claim === claim && host.clock.now() < claim.untilMs)
+  }
+
+  /** Takes the report of `finish` back. Of two ends of one run, the seats keep the earlier. */
+  revoke(): void {
+    const { host, reports, runs, voter } = this.#parts
+    const untilMs = this.#open.claim?.untilMs ?? 0
+    const claim = this.#claim('done', 0)
+    runs.end(this.#open, host.clock.now(), claim)
+    voter.keepOwn(claim)
+    void reports.send(claim, () => host.clock.now() < untilMs)
   }
 
   /** Frees the key. Without `hasWon`, the run withdraws its bid. */
