@@ -207,7 +207,7 @@ export class Coordination implements Part {
 
   get #hasUnplacedKeys(): boolean {
     const { council, host, reports } = this.leases
-    return !council.isIdle || (reports.open > 0 && host.roster.names.size > 1)
+    return !council.isIdle || (reports.open > 0 && host.roster.hasOthers)
   }
 
   get isIdle(): boolean {
@@ -241,7 +241,7 @@ export class Coordination implements Part {
 
 /** Builds the council, this node's voter, and the leases that stand on both. */
 function makeLeases(host: TableHost, parts: CoordinationParts): Leases {
-  const attendance = new Attendance(host.clock, host.roster)
+  const attendance = new Attendance(host)
   const hasExited = (name: string, run: string) => attendance.hasExited(name, run)
   const claims = new Claims({ budget: tableBudget(parts.limits), hasExited })
   const [runs, tokens] = [new Runs(host.processId), new Tokens(host.clock)]

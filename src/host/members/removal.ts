@@ -39,7 +39,9 @@ export class Removal {
       await this.#parts.remove(name)
     } catch (error) {
       const sinceMs = this.#parts.now() - (this.#removedMsByName.get(name) ?? -Infinity)
-      if (answerOf(error) !== 'unknown' || (sinceMs > REMEMBERED_MS && !wasMissed)) throw error
+      // A successor at another address may have the name of a missed voter.
+      if (wasMissed && answerOf(error) !== undefined) return
+      if (answerOf(error) !== 'unknown' || sinceMs > REMEMBERED_MS) throw error
     }
   }
 

@@ -91,7 +91,7 @@ describe.each(['name', 'fixed'] as const)('with seeds of the kind %s', (seeds) =
       expect(leaders().length).toBeLessThan(2)
     }
     expect(leaders()).toEqual([expect.not.stringMatching(cutOff)])
-    expect(await lockAt(cluster, cutOff)).toMatch(/fell silent.*partition.*Only if you have seen/)
+    expect(await lockAt(cluster, cutOff)).toMatch(/fell silent.*partition.*only if you have seen/)
     await expect(
       cluster.complete(cluster.node(cutOff).once('job', () => {}, { timeoutMs: 3000 })),
     ).rejects.toMatchObject({ code: 'HEARSAY_NO_QUORUM' })
@@ -126,12 +126,22 @@ describe('after the loss of two of three hosts', () => {
   test('fixed seeds wait for the removal of both', async () => {
     await using cluster = await quiet({ nodes: 3, seeds: 'fixed' })
     for (const name of ['n1', 'n2']) cluster.crash(name)
-    expect(await lockAt(cluster, 'n3', 200_000)).toContain('hearsay remove n1')
+    expect(await lockAt(cluster, 'n3', 200_000)).toMatch(/hearsay remove (n1 n2|n2 n1)/)
     await cluster.complete(cluster.node('n3').remove('n1'))
     expect(await lockAt(cluster, 'n3', 5000)).toContain('hearsay remove n2')
     await cluster.complete(cluster.node('n3').remove('n2'))
     expect(await lockAt(cluster, 'n3', 3000)).toBe('ran')
   })
+})
+
+test('with fixed seeds, the removal of a lost seat works although its name has returned at another address', async () => {
+  await using cluster = await quiet({ nodes: 2, seeds: 'fixed' })
+  cluster.crash('n1')
+  await cluster.run(20_000)
+  cluster.start('n1', undefined, { newAddress: true })
+  expect(await lockAt(cluster, 'n2', 60_000)).toContain('n1 (at 10.0.0.1:7946) fell silent')
+  await cluster.complete(cluster.node('n2').remove('n1'))
+  expect(await lockAt(cluster, 'n1', 5000)).toBe('ran')
 })
 
 test('an allowed split brain ends with one leader, and keeps the finished keys of both sides', async () => {

@@ -7,6 +7,7 @@
 import type { Change, MemberView, Millis } from '../../../core/index.ts'
 import type { Clock } from '../../base/clock.ts'
 import type { Roster } from '../hand-over/roster.ts'
+import type { TableHost } from '../hand-over/table.ts'
 import type { Absentee } from './messages.ts'
 import { isQuorum, type Seat, type Term } from './term.ts'
 
@@ -44,6 +45,7 @@ export class Attendance {
   readonly outdated = new Set<string>()
   readonly #clock: Clock
   readonly #roster: Roster
+  readonly #processId: string
   readonly #presenceByName = new Map<string, Presence>()
   readonly #endByRun = new Map<string, End>()
   readonly #endedMsByAddress = new Map<string, Millis>()
@@ -55,7 +57,8 @@ export class Attendance {
   /** A quorum of the term was in contact with this node at this time. */
   #contactMs = Number.NEGATIVE_INFINITY
 
-  constructor(clock: Clock, roster: Roster) {
+  constructor({ clock, roster, processId }: TableHost) {
+    this.#processId = processId
     this.#clock = clock
     this.#roster = roster
   }
@@ -109,9 +112,12 @@ export class Attendance {
     remember(this.#endByRun, `${runOf(runId)} ${name}`, end)
   }
 
-  /** Takes the word of an operator that a member has stopped for good. Returns whether it was missed. */
+  /** Takes the word of an operator that the missing process of this name has stopped for good. Returns whether one was missed. */
   remove(name: string, seats: readonly Seat[]): boolean {
-    const missing = seats.filter((seat) => seat.name === name && !this.hasEnded(seat))
+    const present = this.#presenceByName.get(name)?.address
+    const isMissing = (seat: Seat) =>
+      seat.address !== present && !this.mayLive(seat) && !this.hasEnded(seat)
+    const missing = seats.filter((seat) => seat.name === name && isMissing(seat))
     const silent = this.silent.filter((one) => one.name === name)
     for (const { process } of missing) remember(this.#endByRun, keyOf(name, process), 'removed')
     for (const { address } of [...missing, ...silent]) {
@@ -148,9 +154,10 @@ export class Attendance {
 
   /** Whether the table shows this process as a member.  */
   readonly mayLive = ({ name, process }: Seat): boolean => {
+    if (process === this.#processId) return true
     const view = this.#roster.view(name)
     if (view === undefined || view.status === 'dead' || view.status === 'left') return false
-    return view.runId === undefined || this.#endOf(name, process) === undefined
+    return view.runId === undefined || process.startsWith(`${runOf(view.runId)}.`)
   }
 
   hasEnded({ name, process }: Seat): boolean {

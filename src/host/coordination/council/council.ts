@@ -125,6 +125,12 @@ export class Council {
     return this.#fence.isDropped || this.#parts.attendance.outdated.size > 0
   }
 
+  /** Whether the obstacle is likely to last for longer than a vote. */
+  get isStalled(): boolean {
+    const kind = this.obstacle?.kind
+    return this.#parts.attendance.outdated.size > 0 || kind === 'absent' || kind === 'leases'
+  }
+
   /** Why calls find no quorum, with the next step; undefined if that is unknown. */
   get problem(): string | undefined {
     return this.cause && obstacleText(this.cause)
@@ -214,7 +220,7 @@ export class Council {
   remove(name: string): boolean {
     const { term, attempts } = this.#acceptor
     const seats = [...(term?.seats ?? []), ...attempts.flatMap((attempt) => attempt.seats)]
-    const wasMissed = !this.#host.roster.lives(name) && this.#parts.attendance.remove(name, seats)
+    const wasMissed = this.#parts.attendance.remove(name, seats)
     if (wasMissed && this.obstacle !== undefined) this.doubt()
     return wasMissed
   }
@@ -231,7 +237,7 @@ export class Council {
 
   /** Whether a leave need not wait: this node has no seat, or no member can take it. */
   get isIdle(): boolean {
-    return !this.isSeat || this.#hasResigned || this.#host.roster.names.size <= 1
+    return !this.isSeat || this.#hasResigned || !this.#host.roster.hasOthers
   }
 
   close(): void {

@@ -13,7 +13,7 @@ export function obstacleText(obstacle: Obstacle): string {
     case 'outdated':
       return `${shown(obstacle.names)} runs release 0.10.0, which votes by another rule; locks and jobs wait until all members run 0.11.0, so complete the upgrade`
     case 'absent':
-      return `${shown(obstacle.names)} fell silent, and may be granting keys behind a partition; check the network. ${absentAdvice(obstacle)}`
+      return `${shown(obstacle.names)} (at ${shown(obstacle.addresses)}) fell silent, and may be granting keys behind a partition; check the network. ${absentAdvice(obstacle)}`
     case 'unheard':
       return `the voters must be chosen anew, and ${shown(obstacle.names)} has not answered; check it with \`hearsay doctor\``
     case 'seeds':

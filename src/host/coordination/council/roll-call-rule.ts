@@ -35,7 +35,12 @@ export interface SeedFacts {
 
 export type Obstacle =
   | { readonly kind: 'outdated' | 'unheard' | 'seeds'; readonly names: readonly string[] }
-  | { readonly kind: 'absent'; readonly names: readonly string[]; readonly isComplete: boolean }
+  | {
+      readonly kind: 'absent'
+      readonly names: readonly string[]
+      readonly addresses: readonly string[]
+      readonly isComplete: boolean
+    }
   | { readonly kind: 'no-listing' | 'starting' | 'leases' | 'only-leaves' }
 
 /** Undefined if the members that have answered may found a term. */
@@ -44,7 +49,8 @@ export function judgeRollCall(facts: RollCallFacts): Obstacle | undefined {
   if (outdated.length > 0) return { kind: 'outdated', names: outdated }
   if (absent.length > 0 && !allowsSplit) {
     const names = [...new Set(absent.map(({ name }) => name))]
-    return { kind: 'absent', names, isComplete: seeds?.isComplete ?? true }
+    const addresses = [...new Set(absent.map(({ address }) => address))]
+    return { kind: 'absent', names, addresses, isComplete: seeds?.isComplete ?? true }
   }
   if (unheard.length > 0) return { kind: 'unheard', names: unheard }
   if (!hasTerm && facts.isSought) return { kind: 'starting' }

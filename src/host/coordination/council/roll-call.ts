@@ -29,6 +29,8 @@ import { isIn } from './term-change.ts'
 
 /** The most addresses that are dialled at once. */
 const DIALS_MAX = 32
+/** Windows needs 2 s to report a refusal. */
+const CONNECT_MS_MAX = 2500
 
 export interface RollCallParts {
   readonly host: TableHost
@@ -113,7 +115,11 @@ class RollCall {
     const target = listed ?? targetOf(address)
     let finding: Finding = listed && isUnusedPort(address) ? 'vacant' : 'silent'
     if (finding === 'silent' && target !== undefined) {
-      const join = { kind: 'join', targets: [target], connectMs: envoy.answerMs } as const
+      const join = {
+        kind: 'join',
+        targets: [target],
+        connectMs: Math.min(envoy.answerMs, CONNECT_MS_MAX),
+      } as const
       const [failure] = (await commands.ask(join, 'joined')).failures
       finding = failure === undefined ? 'reached' : this.#findingOf(failure)
       if (failure?.reason === 'refused' && finding === 'vacant') this.#refused.add(address)

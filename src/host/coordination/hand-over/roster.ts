@@ -75,6 +75,10 @@ export class Roster {
     return this.#ownAddress
   }
 
+  get hasOthers(): boolean {
+    return this.#names.size > Number(this.#names.has(this.#parts.selfName))
+  }
+
   isSelf(name: string): boolean {
     return name === this.#parts.selfName
   }

@@ -129,14 +129,15 @@ export class Attempt {
     }
     if (verdict.kind === 'lost')
       return this.#isLossFinal(verdict) ? { kind: 'lost', claim: verdict.to } : undefined
-    const least = Math.max(
-      this.#parts.minimumOf(call.quorum),
-      Number(host.roster.isLeafAmongOthers),
-    )
-    const lacksMembers =
-      verdict.kind === 'too-few' &&
-      Math.max(host.roster.names.size, Number(!host.roster.isLeafAmongOthers)) < least
-    return lacksMembers ? { ...verdict, why: this.#parts.council.problem } : undefined
+    if (verdict.kind !== 'too-few') return undefined
+    const { council } = this.#parts
+    const voters = host.roster.isLeafAmongOthers
+      ? host.roster.names.size
+      : Math.max(1, host.roster.names.size)
+    const lacksMembers = voters < Math.max(1, this.#parts.minimumOf(call.quorum))
+    return lacksMembers || (call.isTry && council.isStalled)
+      ? { ...verdict, why: council.problem }
+      : undefined
   }
 
   #isLossFinal({ to }: LostVote): boolean {

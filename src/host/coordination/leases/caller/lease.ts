@@ -166,21 +166,15 @@ export class Lease {
     this.#ttl = undefined
   }
 
-  /** Notes that the job has finished: its key stays taken for this time. Resolves with whether the seats confirmed that in time. */
-  async finish(ttlMs: Millis, hasFailed: boolean, timeoutMs = ASK_MS): Promise<boolean> {
+  /** Notes that the job has finished: its key stays taken for this time. The report goes on if the seats are late. */
+  async finish(ttlMs: Millis, hasFailed: boolean): Promise<void> {
     const { clock, onEnd, run } = this.#parts
     const isDeparted = this.#state === 'departed'
     this.#stop('ended')
     this.#reportEnd(ttlMs, { stage: 'done', hasFailed })
     const reporting = run.finish(ttlMs, hasFailed)
-    const isConfirmed = !isDeparted && (await waitAtMost(clock, { timeoutMs }, reporting)) === true
+    if (!isDeparted) await waitAtMost(clock, { timeoutMs: ASK_MS }, reporting)
     onEnd()
-    return isConfirmed
-  }
-
-  /** Frees the key after `finish`. */
-  revoke(): void {
-    this.#parts.run.revoke()
   }
 
   /** Frees the key for another run. */

@@ -15,6 +15,7 @@ import {
   type Settle,
   WaitGroup,
   wait,
+  waitAtMost,
 } from '../../../base/async/waiting.ts'
 import { type Budget, COST_BYTES } from '../../../base/budget.ts'
 import { throwIfAborted } from '../../../base/signals.ts'
@@ -153,16 +154,20 @@ export class Leases implements AttemptParts {
   async #claim(wait: CallWait, ttlMs: Millis): Promise<boolean> {
     const { clock } = this.host
     const { call } = wait
-    const lease = await this.#attempt(wait, 'none', decideMs(call, ttlMs))
-    if (!(lease instanceof Lease)) {
-      if (lease.kind === 'lost') return false
-      throw errorOf(call, lease)
-    }
-    const endMs = clock.now() + ttlMs
-    const safeMs = LEASE_MS / 2 - lease.ageMs
-    if (!(await lease.finish(ttlMs, false, safeMs))) {
-      lease.revoke()
-      throw errorOf(call, { kind: 'undecided' })
+    const outcome = await new Attempt(this, wait, {
+      withinMs: decideMs(call, ttlMs),
+      line: 'none',
+    }).decide()
+    this.stalls.note(call, outcome)
+    if (outcome.kind === 'lost') return false
+    if (outcome.kind !== 'won') throw errorOf(call, outcome)
+    const { run } = outcome
+    const [endMs, safeUntilMs] = [clock.now() + ttlMs, run.bid.untilMs - LEASE_MS / 2]
+    const timeoutMs = safeUntilMs - clock.now()
+    const isConfirmed = (await waitAtMost(clock, { timeoutMs }, run.finish(ttlMs, false))) === true
+    if (!isConfirmed || clock.now() >= run.bid.untilMs) {
+      run.revoke()
+      throw this.pauses.ended ?? errorOf(call, { kind: 'undecided' })
     }
     // If this process was paused in between, another node may have the key now.
     if (clock.now() < endMs) return true
@@ -340,8 +345,8 @@ export class Leases implements AttemptParts {
     if (outcome.kind !== 'won') return outcome
     const lease = this.#hold(outcome.run)
     if (lease.loss === undefined && pauses.ended === undefined) {
-      // No call gives up because of a lock, and a claim reports its end at once.
-      if (call.kind === 'lock' || call.kind === 'claim') return lease
+      // No call gives up because of a lock, so its seats need not know that it begins.
+      if (call.kind === 'lock') return lease
       // Rivals give up at this report, so the job has begun, and the call's limits no longer apply.
       void lease.renew()
       // The report must leave the process before the job can block it.

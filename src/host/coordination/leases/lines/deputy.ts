@@ -8,8 +8,8 @@
 import type { Millis } from '../../../../core/index.ts'
 import type { Alarm, Clock } from '../../../base/clock.ts'
 import type { KeyWait } from '../protocol/claim-messages.ts'
-import { CLAIMS_MAX, type Claim, isFinished } from '../protocol/claims.ts'
-import { TURN_MS } from './lines.ts'
+import { type Claim, isFinished } from '../protocol/claims.ts'
+import { AWAITED_KEYS_MAX, TURN_MS } from './lines.ts'
 
 export interface DeputyParts {
   readonly clock: Clock
@@ -38,7 +38,7 @@ export class Deputy {
 
   add(member: string, wait: KeyWait): void {
     const { key } = wait
-    if (this.#isClosed || this.#watchByKey.size >= CLAIMS_MAX) return
+    if (this.#isClosed || this.#watchByKey.size >= AWAITED_KEYS_MAX) return
     const watch = this.#watchByKey.get(key) ?? {
       waitByMember: new Map(),
       alarm: this.#parts.clock.alarm(() => this.keyChanged(key)),

@@ -16,7 +16,7 @@ import type { Council } from '../../council/council.ts'
 import type { TableHost } from '../../hand-over/table.ts'
 import { ASK_MS, PAUSE_MS_MAX, PAUSE_MS_MIN, RENEW_SHARE } from '../../hand-over/times.ts'
 import { KEY_LENGTH_MAX } from '../protocol/claim-messages.ts'
-import { CLAIMS_MAX, type Claim, isFinished } from '../protocol/claims.ts'
+import { type Claim, isFinished } from '../protocol/claims.ts'
 import { parentsOf } from './line-tree.ts'
 
 const ENTER_REQUEST = 'hearsay:once-wait'
@@ -25,6 +25,8 @@ const TURN_REQUEST = 'hearsay:once-turn'
 const ENTER_AMONG_MANY_MS = 15_000
 /** The time in which a call should use its turn. */
 export const TURN_MS = 1000
+/** The most keys for which a member keeps a line. */
+export const AWAITED_KEYS_MAX = 100_000
 /** A turn takes about as long as a vote. The rest is room for chance. */
 const VOTES_PER_TURN = 3
 /** A place is renewed like a lease, because a call that stops waiting sends nothing. */
@@ -138,7 +140,7 @@ export class Lines {
 
   /** Returns false without room. The member then waits elsewhere. */
   #admit({ key, turnMs }: ReturnType<typeof read>, member: string): boolean {
-    if (this.#lineByKey.size >= CLAIMS_MAX && !this.#lineByKey.has(key)) return false
+    if (this.#lineByKey.size >= AWAITED_KEYS_MAX && !this.#lineByKey.has(key)) return false
     const line = this.#add(key, member, this.#host.clock.now() + PLACE_MS)
     if (member === this.#council.seatsFor(key)[1]) line.deputyTurnMs = turnMs
     return true
