@@ -88,7 +88,7 @@ export const programs = {
     },
     storm: { does: 'the core under random faults, with every invariant checked', node: SIMULATION },
     votes: {
-      does: 'the rule for locks and jobs among up to seven members, and all orders of claims',
+      does: 'all orders of terms, roll calls and votes in a small council, and planted faults',
       node: SIMULATION,
     },
   },

@@ -9,38 +9,45 @@ export function faultOfWorld(model: Model, world: World): string | undefined {
   return twoTerms(model, world) ?? missingClaim(model, world)
 }
 
-/** Once a term is chosen, the seats that vote in an earlier one, or would on hearing of it, are no quorum. */
-function twoTerms({ rule }: Model, { chosen, members }: World): string | undefined {
-  const mayGrant = (term: Term) => {
-    const mayVote = (member: Member | undefined) =>
-      (member?.term === term ? member : member?.adopt(term))?.isVoting === true
-    return rule.isQuorum(term, among(setOf(members, mayVote)))
-  }
-  const earlier = chosen.slice(0, -1).find(mayGrant)
-  return earlier && `two terms can grant: ${termText(earlier)} and ${termText(chosen.at(-1))}`
+/** Whether the seats that vote in a term, or would on hearing of it, are a quorum. */
+function mayGrant({ rule }: Model, { members }: World, term: Term): boolean {
+  const mayVote = (member: Member | undefined) =>
+    (member?.term === term ? member : member?.adopt(term))?.isVoting === true
+  return rule.isQuorum(term, among(setOf(members, mayVote)))
 }
 
-/** Each quorum of its own or a later term has a seat with the claim of a holder, or with a finished key. */
-function missingClaim({ rule }: Model, { chosen, members, runs }: World): string | undefined {
-  for (const { isRemembered, stage, won, wonIn } of runs) {
+function twoTerms(model: Model, world: World): string | undefined {
+  if (world.chosen.length < 2) return undefined
+  const terms = world.chosen.filter((term) => mayGrant(model, world, term))
+  return terms.length > 1 ? `two terms can grant: ${terms.map(termText).join(' and ')}` : undefined
+}
+
+/** Each quorum of its own term, of a later one, and of any that can grant has the claim of a holder or a finished key. */
+function missingClaim(model: Model, world: World): string | undefined {
+  for (const { isRemembered, stage, won, wonIn } of world.runs) {
     if (!isRemembered || (stage !== 'holding' && stage !== 'finished')) continue
     const { run, untilMs } = won as Claim
     const covers = (claim: Claim) => claim.run === run && claim.untilMs >= untilMs
-    const lacking = among(setOf(members, (one) => one !== undefined && !one.claims.some(covers)))
-    const term = chosen.find((one) => one.id >= (wonIn as Term).id && rule.isQuorum(one, lacking))
+    const lacks = (one: Member | undefined) => one !== undefined && !one.claims.some(covers)
+    const term = world.chosen.find(
+      (one) =>
+        model.rule.isQuorum(one, among(setOf(world.members, lacks))) &&
+        (one.id >= (wonIn as Term).id || mayGrant(model, world, one)),
+    )
     const what = stage === 'holding' ? 'claim' : 'finished key'
     if (term) return `a quorum of ${termText(term)} lacks the ${what} of run ${run}`
   }
   return undefined
 }
 
-/** Judges the grant to the run at this place. A later place has a higher token. */
-export function faultOfGrant({ runs }: World, at: number): string | undefined {
+/** Judges the grant to the run at this place. */
+export function faultOfGrant({ scenario }: Model, { runs }: World, at: number): string | undefined {
+  const token = scenario.tokens[at] as number
   for (const [place, { isRemembered, stage }] of runs.entries()) {
-    if (place === at) continue
+    const earlier = scenario.tokens[place] as number
     if (stage === 'holding') return 'two runs hold the key'
     if (isRemembered && stage === 'finished') return 'a finished job runs again'
-    if (isRemembered && place > at) return `the token falls from ${place + 1} to ${at + 1}`
+    if (isRemembered && earlier >= token) return `the token ${token} follows the token ${earlier}`
   }
   return undefined
 }

@@ -6,34 +6,33 @@ import { PLANTS, PRODUCTION } from './rules.ts'
 import { scenariosOf } from './scenarios.ts'
 import { search } from './search.ts'
 
+/** The size at which each planted fault shows. */
+const [MEMBERS, CHANGES] = [3, 2]
+
 const flags = readFlags(
-  'npm run verify votes -- [--members 3] [--changes 2] [--only NAME]',
-  'Enumerates all orders of so many changes of the term, with lost messages, ends of members, and two runs that want one key.',
+  `npm run verify votes -- [--members ${MEMBERS}] [--changes ${CHANGES}] [--only SCENARIO]`,
+  'Enumerates all orders of so many changes of the term, with lost messages, ends of members, and runs that want one key.',
 )
-const scenarios = scenariosOf(flags.integer('members', 3, 2), flags.integer('changes', 2, 1))
+const scenarios = scenariosOf(
+  flags.integer('members', MEMBERS, 2),
+  flags.integer('changes', CHANGES, 2),
+)
 const only = flags.choice('only', Object.keys(scenarios))
 let [states, faults] = [0, 0]
 
-if (!only)
-  for (const [name, { shownBy, ...plant }] of Object.entries(PLANTS)) {
-    const { counterexample, states } = search(
-      { ...PRODUCTION, ...plant },
-      scenariosOf(3, 2)[shownBy],
-    )
-    if (counterexample === undefined) faults++
-    console.log(
-      counterexample ? `found: ${name} ${states}\n  ${counterexample}` : `NOT FOUND: ${name}`,
-    )
-  }
+for (const [name, { seats, shownBy, ...plant }] of Object.entries(only ? {} : PLANTS)) {
+  const scenario = scenariosOf(MEMBERS, CHANGES)[shownBy]
+  const starts = seats === undefined ? scenario.starts : [seats]
+  const { counterexample } = search({ ...PRODUCTION, ...plant }, { ...scenario, starts })
+  if (counterexample === undefined) faults++
+  console.log(counterexample ? `found: ${name}\n  ${counterexample}` : `NOT FOUND: ${name}`)
+}
 for (const [name, scenario] of Object.entries(scenarios)) {
   if (only !== undefined && name !== only) continue
   const result = search(PRODUCTION, scenario)
   states += result.states
   if (result.counterexample !== undefined) faults++
-  console.log(
-    `${name}: ${result.states} states, ${result.counterexample ?? 'no fault'}`,
-    process.cpuUsage().user / 1e6,
-  )
+  console.log(`${name}: ${result.states} states, ${result.counterexample ?? 'no fault'}`)
 }
 console.log(`${states} states, ${faults} faults`)
 process.exitCode = faults === 0 ? 0 : 1

@@ -7,12 +7,18 @@ import type { Clock } from '../../src/host/base/clock.ts'
 import { Acceptor, type Standing } from '../../src/host/coordination/council/acceptor.ts'
 import { epochOf, type Term } from '../../src/host/coordination/council/term.ts'
 import { Tokens } from '../../src/host/coordination/council/tokens.ts'
-import { type Claim, Claims } from '../../src/host/coordination/leases/protocol/claims.ts'
+import {
+  type Claim,
+  Claims,
+  hasBegun,
+  isFinished,
+  type Stage,
+} from '../../src/host/coordination/leases/protocol/claims.ts'
 import type { Rule } from './rules.ts'
 
-export const KEY = 'key'
-/** Each run has its number as its token. They begin in any order, so their clocks may be wrong in any way. */
-export const RUNS = [1, 2] as const
+const KEY = 'key'
+/** The numbers of all runs and of all tokens that a scenario may have. */
+const NUMBERS = [1, 2, 3]
 
 /** The marks do not depend on the clock. */
 const CLOCK = { now: () => 0, wallOffset: () => 0 } as Clock
@@ -24,15 +30,24 @@ interface Parts {
   now: number
 }
 
+/** `released`: the run had won. `withdrawn`: it had not. `exited`: its process has ended. */
+export type End = 'released' | 'withdrawn' | 'exited'
+
 /** Returns false if the member refuses. */
 type Operation = (parts: Parts) => unknown
 
-export function claimOf(run: number, stage: Claim['stage'], untilMs: number): Claim {
-  return { key: KEY, run: String(run), holder: '', address: '', stage, hasFailed: false, untilMs }
+export function claimOf(run: number, token: number, stage: Stage, untilMs: number): Claim {
+  const holder = { holder: '', address: '', hasFailed: false }
+  return { key: KEY, run: String(run), token, stage, untilMs, ...holder }
 }
 
-export const termText = (term: Term | undefined): string =>
-  term ? `${epochOf(term.id)}{${term.seats.map(({ name }) => name).join('')}}` : '-'
+const textByTerm = new Map<Term | undefined, string>([[undefined, 'no term']])
+
+export function termText(term: Term | undefined): string {
+  if (term !== undefined && !textByTerm.has(term))
+    textByTerm.set(term, `${epochOf(term.id)}{${term.seats.map(({ name }) => name).join('')}}`)
+  return textByTerm.get(term) as string
+}
 
 const claimText = ({ run, stage, untilMs }: Claim) => `${run} ${stage} ${untilMs}`
 
@@ -57,13 +72,13 @@ export class Member implements Standing {
     this.term = acceptor.term
     this.attempts = rule.attemptsOf(acceptor)
     this.isVoting = rule.isVoting(acceptor)
-    this.claims = claims.changes(0, RUNS.length + 1, now).claims
+    this.claims = claims.changes(0, NUMBERS.length + 1, now).claims
     this.copies = rule.copiesOf(claims, now)
     this.token = tokens.highest
     this.#rule = rule
     this.#history = history
     this.#stateByText = states
-    if (history.length === 0) states.set(textOf(replay([])), this)
+    if (history.length === 0) states.set(textOf([]), this)
   }
 
   promise(id: string): Member | undefined {
@@ -76,6 +91,16 @@ export class Member implements Standing {
 
   adopt(term: Term): Member | undefined {
     return this.#after(term, ({ acceptor }) => acceptor.adopt(term))
+  }
+
+  /** This member as it is, and after the news of each of these terms that is new to it. */
+  informedOf(terms: readonly Term[]): readonly Member[] {
+    const states: Member[] = [this]
+    for (const term of terms) {
+      const informed = this.adopt(term)
+      if (informed !== undefined) states.push(informed)
+    }
+    return states
   }
 
   /** Merges the claims of another member, and hears of its token. */
@@ -94,7 +119,7 @@ export class Member implements Standing {
   keepOwn(claim: Claim): Member {
     return this.#always(`own ${claimText(claim)}`, ({ claims, now, tokens }) => {
       claims.keep(claim, now)
-      tokens.hear(Number(claim.run))
+      tokens.hear(claim.token)
     })
   }
 
@@ -102,19 +127,21 @@ export class Member implements Standing {
   vote(claim: Claim): Member | undefined {
     return this.#after(claim, ({ acceptor, claims, now, tokens }) => {
       const termId = acceptor.term?.id ?? ''
-      if (claim.stage === 'running' && this.#rule.hasRivalOfRenewal(claims, claim, termId, now))
-        return false
-      if (claim.stage === 'tentative') {
-        if (claims.rivalOfBid(claim, now) !== undefined) return false
-        const isRepeat = claims.hasVotedFor(claim, termId, now)
-        if (!isRepeat && !tokens.admit(KEY, Number(claim.run))) return false
-      }
-      return claims.keep(claim, now, termId)
+      if (isFinished(claim)) return claims.keep(claim, now, termId)
+      if (hasBegun(claim))
+        return !this.#rule.hasRival(claims, claim, now, termId) && claims.keep(claim, now, termId)
+      if (claims.rivalOfBid(claim, now) !== undefined) return false
+      if (claims.hasVotedFor(claim, termId, now)) return true
+      return tokens.admit(KEY, claim.token) && claims.keep(claim, now, termId)
     })
   }
 
-  release(run: number): Member {
-    return this.#always(-run, ({ claims, now }) => claims.release(KEY, String(run), now))
+  free(claim: Claim, end: End): Member {
+    return this.#always(`${end} ${claim.run}`, ({ acceptor, claims, now, tokens }) => {
+      const hasVoted = claims.hasVotedFor(claim, acceptor.term?.id ?? '', now)
+      if (hasVoted && this.#rule.returnsToken(end)) tokens.withdraw(KEY, claim.token)
+      claims.release(claim, now, end === 'released')
+    })
   }
 
   tick(): Member {
@@ -129,17 +156,16 @@ export class Member implements Standing {
   #after(name: unknown, operation: Operation): Member | undefined {
     let next = this.#nextByOperation.get(name)
     if (next === undefined) {
-      const parts = replay(this.#history)
-      next = operation(parts) === false ? null : this.#stateOf(textOf(parts), operation)
+      const isRefused = operation(replay(this.#history)) === false
+      next = isRefused ? null : this.#stateOf([...this.#history, operation])
       this.#nextByOperation.set(name, next)
     }
     return next ?? undefined
   }
 
-  #stateOf(text: string, operation: Operation): Member {
-    const state =
-      this.#stateByText.get(text) ??
-      new Member(this.#rule, [...this.#history, operation], this.#stateByText)
+  #stateOf(history: readonly Operation[]): Member {
+    const text = textOf(history)
+    const state = this.#stateByText.get(text) ?? new Member(this.#rule, history, this.#stateByText)
     this.#stateByText.set(text, state)
     return state
   }
@@ -152,18 +178,24 @@ function replay(history: readonly Operation[]): Parts {
   return parts
 }
 
-/** All that later operations depend on. Probing the token mark changes the parts. */
-function textOf({ acceptor, claims, now, tokens }: Parts): string {
+/** All that later operations depend on. */
+function textOf(history: readonly Operation[]): string {
+  const { acceptor, claims, now, tokens } = replay(history)
   const { attempts, promised, term } = acceptor
-  const kept = claims.changes(0, RUNS.length + 1, now).claims
+  const kept = claims.changes(0, NUMBERS.length + 1, now).claims
   return [
     [term, ...attempts].map(termText),
-    acceptor.isChanging && promised,
-    promised === term?.id,
+    promised,
     now,
     kept.map((claim) => `${claimText(claim)} ${claim.votedIn}`).sort(),
-    RUNS.map((run) => claims.isOver(claimOf(run, 'running', 0), now)),
+    NUMBERS.map((run) => claims.isOver(claimOf(run, 0, 'running', 0), now)),
     tokens.highest,
-    RUNS.find((token) => tokens.admit(KEY, token)),
+    [0, ...NUMBERS].map((withdrawn) => lowestToken(replay(history), withdrawn)),
   ].join('|')
+}
+
+/** The lowest token that the member admits after the withdrawal of one. This changes the parts. */
+function lowestToken({ tokens }: Parts, withdrawn: number): number | undefined {
+  tokens.withdraw(KEY, withdrawn)
+  return NUMBERS.find((token) => tokens.admit(KEY, token))
 }

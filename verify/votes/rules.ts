@@ -12,6 +12,7 @@ import {
 } from '../../src/host/coordination/council/roll-call-rule.ts'
 import { isQuorum, type Seat, type Term } from '../../src/host/coordination/council/term.ts'
 import type { Claim, Claims } from '../../src/host/coordination/leases/protocol/claims.ts'
+import type { End } from './member.ts'
 import type { ScenarioName } from './scenarios.ts'
 
 type Has = (seat: Seat) => boolean
@@ -27,10 +28,11 @@ export interface Rule {
   isVoting(acceptor: Acceptor): boolean
   /** The claims that a proposer pulls. */
   copiesOf(claims: Claims, now: number): readonly Claim[]
-  hasRivalOfRenewal(claims: Claims, claim: Claim, termId: string, now: number): boolean
+  hasRival(claims: Claims, renewal: Claim, now: number, termId: string): boolean
+  /** Whether the mark of a key falls back at this end of a run. */
+  returnsToken(end: End): boolean
   readonly inheritsTokens: boolean
   readonly keepsOwnRuns: boolean
-  readonly confirmsSlowGrants: boolean
 }
 
 const ROWS_MAX = 10
@@ -43,15 +45,17 @@ export const PRODUCTION: Rule = {
   attemptsOf: ({ attempts }) => attempts,
   isVoting: ({ isChanging }) => !isChanging,
   copiesOf: (claims, now) => claims.changes(0, ROWS_MAX, now).claims,
-  hasRivalOfRenewal: (claims, ...renewal) => claims.rivalOf(...renewal) !== undefined,
+  hasRival: (claims, renewal, now) => claims.rivalOf(renewal, now) !== undefined,
+  returnsToken: (end) => end === 'withdrawn',
   inheritsTokens: true,
   keepsOwnRuns: true,
-  confirmsSlowGrants: true,
 }
 
 export interface Plant extends Partial<Rule> {
   /** The scenario in which the search must find it. */
   readonly shownBy: ScenarioName
+  /** The seats of the first term, if the search would otherwise try several in vain. */
+  readonly seats?: number
 }
 
 const isHalf = ({ seats }: Term, has: Has) => 2 * seats.filter(has).length >= seats.length
@@ -74,6 +78,7 @@ export const PLANTS: Readonly<Record<string, Plant>> = {
   'a vote counts after a promise': { shownBy: 'locks', isVoting: () => true },
   'an ended seat is subtracted from the quorum': {
     shownBy: 'roll calls',
+    seats: 2,
     hasConsent: (standings, has, hasEnded) =>
       consentsBy(standings, (term) =>
         isQuorum({ ...term, seats: term.seats.filter((seat) => !hasEnded(seat)) }, has),
@@ -85,10 +90,12 @@ export const PLANTS: Readonly<Record<string, Plant>> = {
   },
   'a roll call awaits only the seats': {
     shownBy: 'roll calls',
+    seats: 1,
     passesRollCall: (facts) => PRODUCTION.passesRollCall({ ...facts, unheard: [] }),
   },
   'a name counts as fixed seeds': {
     shownBy: 'roll calls',
+    seats: 1,
     passesRollCall: ({ seeds, ...facts }) =>
       PRODUCTION.passesRollCall({ ...facts, seeds: seeds && { ...seeds, isComplete: false } }),
   },
@@ -101,9 +108,11 @@ export const PLANTS: Readonly<Record<string, Plant>> = {
   'finished keys are not copied': { shownBy: 'jobs', copiesOf: (claims, now) => claims.open(now) },
   'the token mark is not inherited': { shownBy: 'locks', inheritsTokens: false },
   'a roll call forgets the leases of holders': { shownBy: 'ended seats', keepsOwnRuns: false },
-  'a renewal ignores the vote for a rival': {
+  'a release takes its token back': { shownBy: 'withdrawals', returnsToken: () => true },
+  'a renewal ignores a later bid': { shownBy: 'renewals', hasRival: () => false },
+  'a renewal ignores the bids of an earlier term': {
     shownBy: 'renewals',
-    hasRivalOfRenewal: () => false,
+    hasRival: (claims, renewal, now, termId) =>
+      claims.hasVotedFor(claims.rivalOf(renewal, now) ?? { ...renewal, run: '' }, termId, now),
   },
-  'a slow grant is not confirmed': { shownBy: 'renewals', confirmsSlowGrants: false },
 }

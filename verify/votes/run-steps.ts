@@ -1,12 +1,12 @@
-// The steps of two runs that want one key, after ballot.ts and lease.ts: votes for bids, renewals and ends, releases,
+// The steps of runs that want one key, after ballot.ts and lease.ts: votes for bids, renewals and ends, releases,
 // and the passing of time. A run asks in any term, also in one that has long been replaced.
 //
-// Time passes in ticks of half a lease. A round within one tick stands for one that is shorter than the margin of a lease.
+// Time passes in ticks of half a lease. A round may last for any number of them.
 // Left out are messages that only add obstacles: claims at members whose votes do not count, and releases that are lost.
 
 import type { Claim } from '../../src/host/coordination/leases/protocol/claims.ts'
 import { faultOfGrant } from './invariants.ts'
-import { termText } from './member.ts'
+import { type End, termText } from './member.ts'
 import {
   among,
   bit,
@@ -27,11 +27,14 @@ export function runSteps(model: Model, world: World, visit: Visit): void {
   const { runsEnd, ticks } = model.scenario
   for (const [at, run] of world.runs.entries()) {
     for (const claim of claimsToSend(model, world, at)) votes(model, world, at, claim, visit)
+    const ends = (how: string) => () => `run ${at + 1} ${how}`
+    if (run.stage === 'bidding' && run.sent && runsEnd.includes('withdraw'))
+      visit(endRun(model, world, at, 'withdrawn'), ends('withdraws'))
     if (run.stage !== 'holding') continue
-    if (runsEnd.includes('release')) visit(endRun(world, at), () => `run ${at + 1} releases`)
-    if (runsEnd.includes('finish')) visit(finish(model, world, at), () => `run ${at + 1} finishes`)
+    if (runsEnd.includes('release')) visit(endRun(model, world, at, 'released'), ends('releases'))
+    if (runsEnd.includes('finish')) visit(finish(model, world, at), ends('finishes'))
   }
-  if (world.now < ticks) visit(tick(world), () => 'half a lease passes')
+  if (world.now < ticks) visit(tick(model, world), () => 'half a lease passes')
 }
 
 /** The claim of its present round, and that of a round that it may begin. */
@@ -39,7 +42,7 @@ function claimsToSend(model: Model, { now, runs }: World, at: number): readonly 
   const { sent, stage, won } = runs[at] as Run
   if (stage === 'bidding') return [sent ?? model.claim(at + 1, 'tentative', now + LEASE_TICKS)]
   if (stage === 'finishing') return [sent as Claim]
-  if (stage !== 'slow' && stage !== 'holding') return []
+  if (stage !== 'holding') return []
   const renewal = model.claim(at + 1, 'running', now + LEASE_TICKS)
   return [...new Set([sent as Claim, renewal])].filter(
     ({ untilMs }) => untilMs > (won as Claim).untilMs,
@@ -48,35 +51,30 @@ function claimsToSend(model: Model, { now, runs }: World, at: number): readonly 
 
 function votes(model: Model, world: World, at: number, sent: Claim, visit: Visit): void {
   const before = world.runs[at] as Run
-  for (const [place, member] of world.members.entries()) {
-    const term = member?.isVoting ? member.term : undefined
-    if (!term?.seats.some((seat) => placeOf(seat) === place)) continue
-    const earlier = before.sent === sent && before.votesIn === term ? before.votes : 0
-    const after = earlier & bit(place) ? undefined : member?.vote(sent)
-    if (after === undefined) continue
-    const asked = { ...before, sent, votesIn: term, votes: earlier | bit(place) }
-    const isWon = model.rule.isQuorum(term, among(asked.votes))
-    const run = isWon ? win(model, world, asked) : asked
-    const next = {
-      ...world,
-      members: world.members.with(place, after),
-      runs: world.runs.with(at, run),
+  for (const [place, member] of world.members.entries())
+    for (const seat of member?.informedOf(world.chosen) ?? []) {
+      const { term } = seat
+      if (!seat.isVoting || !term?.seats.some((one) => placeOf(one) === place)) continue
+      const earlier = before.sent === sent && before.votesIn === term ? before.votes : 0
+      const after = earlier & bit(place) ? undefined : seat.vote(sent)
+      if (after === undefined) continue
+      const asked = { ...before, sent, votesIn: term, votes: earlier | bit(place) }
+      const isWon = model.rule.isQuorum(term, among(asked.votes))
+      const run = model.run(isWon ? win(asked) : asked)
+      const members = world.members.with(place, after)
+      const step = () =>
+        `${nameOf(place)} in ${termText(term)} ${isWon ? 'completes' : 'votes for'} the ${REQUESTS[sent.stage]} of run ${at + 1}`
+      const isGranted = run.stage === 'holding' && before.stage !== 'holding'
+      const fault = isGranted ? faultOfGrant(model, world, at) : undefined
+      visit({ ...world, members, runs: world.runs.with(at, run) }, step, fault)
     }
-    const step = () =>
-      `${nameOf(place)} votes in ${termText(term)} for the ${REQUESTS[sent.stage]} of run ${at + 1}${isWon ? ', which has its quorum' : ''}`
-    const isGranted = run.stage === 'holding' && before.stage !== 'holding'
-    visit(next, step, isGranted ? faultOfGrant(world, at) : undefined)
-  }
 }
 
-function win({ rule }: Model, { now }: World, run: Run): Run {
-  const won = run.sent as Claim
-  const confirmed = { ...run, won, wonIn: run.votesIn, votes: 0, votesIn: undefined }
-  if (won.stage === 'done') return { ...confirmed, stage: 'finished' }
-  const isSlow = won.stage === 'tentative' && won.untilMs < now + LEASE_TICKS
-  return isSlow && rule.confirmsSlowGrants
-    ? { ...confirmed, stage: 'slow' }
-    : { ...confirmed, stage: 'holding', isRemembered: true }
+function win(run: Run): Run {
+  const stage = run.sent?.stage === 'done' ? 'finished' : 'holding'
+  const isRemembered = stage === 'holding' || run.isRemembered
+  const round = { votes: 0, votesIn: undefined }
+  return { ...run, ...round, stage, isRemembered, won: run.sent, wonIn: run.votesIn }
 }
 
 /** The holder keeps a copy of its finished key. */
@@ -86,37 +84,28 @@ function finish(model: Model, world: World, at: number): World {
   const members = world.members.map((one, place) =>
     place === run.holder ? one?.keepOwn(sent) : one,
   )
-  const runs = world.runs.with(at, {
-    ...run,
-    stage: 'finishing',
-    sent,
-    votes: 0,
-    votesIn: undefined,
-  })
-  return { ...world, members, runs }
+  const finishing = model.run({ ...run, stage: 'finishing', sent, votes: 0, votesIn: undefined })
+  return { ...world, members, runs: world.runs.with(at, finishing) }
 }
 
-const over = ({ holder, isRemembered }: Run): Run => ({
-  stage: 'over',
-  holder,
-  isRemembered,
-  votes: 0,
-})
+const over = (model: Model, { holder, isRemembered }: Run) =>
+  model.run({ stage: 'over', holder, isRemembered, votes: 0 })
 
 /** Frees the key of a run at all members. */
-export function endRun(world: World, at: number): World {
+export function endRun(model: Model, world: World, at: number, end: End): World {
   const run = world.runs[at] as Run
+  const { holder, sent } = run
   const members = world.members.map((one, place) =>
-    (place === run.holder && run.sent ? one?.keepOwn(run.sent) : one)?.release(at + 1),
+    sent ? (place === holder ? one?.keepOwn(sent) : one)?.free(sent, end) : one,
   )
-  return { ...world, members, runs: world.runs.with(at, over(run)) }
+  return { ...world, members, runs: world.runs.with(at, over(model, run)) }
 }
 
 /** A holder stops when its confirmed lease ends, and its claims expire at the seats no earlier. */
-function tick(world: World): World {
+function tick(model: Model, world: World): World {
   const now = world.now + 1
   const hasExpired = ({ sent, won }: Run) =>
     ((won ?? sent)?.untilMs ?? Number.POSITIVE_INFINITY) <= now
-  const runs = world.runs.map((run) => (hasExpired(run) ? over(run) : run))
+  const runs = world.runs.map((run) => (hasExpired(run) ? over(model, run) : run))
   return { ...world, now, runs, members: world.members.map((member) => member?.tick()) }
 }

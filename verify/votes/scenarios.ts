@@ -6,11 +6,12 @@ export interface Scenario {
   readonly changes: number
   /** So many members may end. Any member may be silent for any time. */
   readonly ends: number
-  /** Whether the members begin with a term, without one, or in both ways. */
-  readonly starts: readonly ('warm' | 'cold')[]
+  /** The numbers of seats with which it begins; 0 is a cold start. */
+  readonly starts: readonly number[]
   readonly seeds: 'name' | 'fixed'
-  /** How a run that has won may end. Without any, no run begins. */
-  readonly runsEnd: readonly ('release' | 'finish')[]
+  /** The token of each run. Runs begin in any order, so their clocks may be wrong in any way. */
+  readonly tokens: readonly number[]
+  readonly runsEnd: readonly ('release' | 'finish' | 'withdraw')[]
   /** How often half a lease passes. */
   readonly ticks: number
 }
@@ -19,24 +20,31 @@ export type ScenarioName = keyof ReturnType<typeof scenariosOf>
 
 /** The scenarios with runs have one change fewer. */
 export function scenariosOf(members: number, changes: number) {
-  const terms: Scenario = {
-    members,
-    changes,
-    ends: 0,
-    starts: ['warm'],
-    seeds: 'name',
-    runsEnd: [],
-    ticks: 0,
-  }
-  const runs: Scenario = { ...terms, changes: changes - 1, runsEnd: ['release'] }
+  const starts = Array.from({ length: members }, (_, at) => at + 1)
+  const idle = { ends: 0, seeds: 'name', tokens: [], runsEnd: [], ticks: 0 } as const
+  const terms: Scenario = { ...idle, members, changes, starts }
+  const runs: Scenario = { ...terms, changes: changes - 1, tokens: [1, 2], runsEnd: ['release'] }
   return {
     terms,
-    'roll calls': { ...terms, ends: members - 1, starts: ['warm', 'cold'] },
+    'roll calls': { ...terms, ends: members - 1, starts: [0, ...starts] },
     // Seeds that end or restart can outvote a silent council. The guarantees name that exception.
-    'fixed seeds': { ...terms, starts: ['cold'], seeds: 'fixed' },
+    'fixed seeds': { ...terms, starts: [0], seeds: 'fixed' },
     locks: runs,
     jobs: { ...runs, runsEnd: ['finish'] },
-    renewals: { ...runs, ticks: 2 },
     'ended seats': { ...runs, ends: members - 1, runsEnd: ['release', 'finish'] },
+    withdrawals: {
+      ...runs,
+      changes: changes - 2,
+      tokens: [1, 2, 3],
+      runsEnd: ['release', 'withdraw'],
+    },
+    'equal tokens': {
+      ...runs,
+      changes: changes - 2,
+      tokens: [1, 1],
+      runsEnd: ['release', 'withdraw'],
+      ticks: 2,
+    },
+    renewals: { ...runs, starts: [members], runsEnd: [], ticks: 2 },
   } satisfies Record<string, Scenario>
 }

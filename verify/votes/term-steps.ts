@@ -1,7 +1,9 @@
-// The steps that change the term, after term-change.ts and review.ts: promises, accepts, news of a term, and ends.
+// The steps that change the term, after term-change.ts and review.ts: promises, accepts, and ends of members.
 //
 // A step delivers one message. A message that is lost, a silent member and a proposer that stops are steps that are
 // never taken. Proposers have more freedom than in production: they begin at any time, with any seats.
+// The news of a term matters only to the next promise or vote of a member, so it is part of that step.
+// An ended member acts like a silent one until a proposer counts it as ended. So it ends just before a first promise.
 // Left out are messages that only add obstacles: the early copy of claims, and accepts after a term has been chosen.
 
 import { openTerms } from '../../src/host/coordination/council/acceptor.ts'
@@ -21,53 +23,56 @@ import {
   type World,
 } from './world.ts'
 
+const readyByProposal = new WeakMap<Proposal, readonly Proposal[]>()
+
 export function termSteps(model: Model, world: World, visit: Visit): void {
   for (const [ballot, proposal] of world.proposals.entries()) {
-    if (proposal?.isChosen) continue
-    if (proposal?.next === undefined) promises(model, world, ballot, visit)
-    for (const one of proposal ? readyToAccept(model, proposal, ballot) : [])
-      accepts(model, world, ballot, one, visit)
+    if (proposal === undefined) begin(model, world, ballot, visit)
+    else if (proposal.next === undefined) promises(model, world, ballot, visit)
+    if (proposal === undefined || proposal.isChosen) continue
+    if (!readyByProposal.has(proposal))
+      readyByProposal.set(proposal, readyToAccept(model, proposal))
+    for (const one of readyByProposal.get(proposal) ?? []) accepts(model, world, one, visit)
   }
-  const mayEnd = world.members.filter((one) => one === undefined).length < model.scenario.ends
+}
+
+/** The first promises of a proposal, after the end of any members from this place on. */
+function begin(model: Model, world: World, ballot: number, visit: Visit, from = 0): void {
+  promises(model, world, ballot, visit)
+  if (world.members.filter((one) => one === undefined).length === model.scenario.ends) return
   for (const [at, member] of world.members.entries()) {
-    if (member === undefined) continue
-    for (const term of world.chosen) {
-      const after = member.adopt(term)
-      const step = () => `${nameOf(at)} learns of ${termText(term)}`
-      if (after) visit({ ...world, members: world.members.with(at, after) }, step)
-    }
-    if (mayEnd) visit(endMember(world, at), () => `${nameOf(at)} ends`)
+    if (at < from || member === undefined) continue
+    const afterEnd: Visit = (next, step) => visit(next, () => `${nameOf(at)} ends; ${step()}`)
+    begin(model, endMember(model, world, at), ballot, afterEnd, at + 1)
   }
 }
 
 /** All members learn at once that its runs are over, which frees their key as early as possible. */
-function endMember(world: World, at: number): World {
+function endMember(model: Model, world: World, at: number): World {
   const ended = { ...world, members: world.members.with(at, undefined) }
   const run = world.runs.findIndex(({ holder, stage }) => holder === at && stage !== 'finished')
-  return run < 0 ? ended : endRun(ended, run)
+  return run < 0 ? ended : endRun(model, ended, run, 'exited')
 }
 
 function promises(model: Model, world: World, ballot: number, visit: Visit): void {
   const { id } = model.ballots[ballot] as Model['ballots'][number]
-  const before = world.proposals[ballot] ?? {
-    ended: endedIn(world),
-    agreed: 0,
-    standings: [],
-    table: model.fresh,
-  }
-  for (const [at, member] of world.members.entries()) {
-    const after = promise(model, world, at, member?.promise(id))
-    if (after === undefined) continue
-    const proposal = {
-      ended: before.ended,
-      agreed: before.agreed | bit(at),
-      standings: [...before.standings, after],
-      table: before.table.pull(after),
+  const before = world.proposals[ballot]
+  for (const [at, member] of world.members.entries())
+    for (const informed of member?.informedOf(world.chosen) ?? []) {
+      const after = promise(model, world, at, informed.promise(id))
+      if (after === undefined) continue
+      const proposal = model.proposal({
+        ballot,
+        ended: before?.ended ?? endedIn(world),
+        agreed: (before?.agreed ?? 0) | bit(at),
+        standings: [...(before?.standings ?? []), after],
+        table: (before?.table ?? model.fresh).pull(after),
+      })
+      const members = world.members.with(at, after)
+      const proposals = world.proposals.with(ballot, proposal)
+      const step = () => `${nameOf(at)} in ${termText(after.term)} promises ${epochOf(id)}`
+      visit({ ...world, members, proposals }, step)
     }
-    const members = world.members.with(at, after)
-    const proposals = world.proposals.with(ballot, proposal)
-    visit({ ...world, members, proposals }, () => `${nameOf(at)} promises ${epochOf(id)}`)
-  }
 }
 
 /** A member that has promised adds the claims of its open runs to its table. */
@@ -77,9 +82,9 @@ function promise({ rule }: Model, { runs }: World, at: number, member: Member | 
 }
 
 /** The proposal in its accept phase. Before the first accept, one for each term that its promises allow. */
-function readyToAccept(model: Model, proposal: Proposal, ballot: number): readonly Proposal[] {
+function readyToAccept(model: Model, proposal: Proposal): readonly Proposal[] {
   if (proposal.next !== undefined) return [proposal]
-  const { agreed, ended, standings } = proposal
+  const { agreed, ballot, ended, standings } = proposal
   const { rule } = model
   const hasQuorum = rule.hasConsent(standings, among(agreed), among(ended))
   if (!hasQuorum && !rollCallsOf(model, proposal).some(rule.passesRollCall)) return []
@@ -117,9 +122,9 @@ function rollCallsOf({ scenario }: Model, proposal: Proposal): readonly RollCall
   return isComplete || !hasTerm ? [...known, factsOf([], [], missing)] : known
 }
 
-function accepts(model: Model, world: World, ballot: number, before: Proposal, visit: Visit): void {
+function accepts(model: Model, world: World, before: Proposal, visit: Visit): void {
   const { rule } = model
-  const { roll, table } = before
+  const { ballot, roll, table } = before
   const next = before.next as Term
   for (const [at, member] of world.members.entries()) {
     if (member === undefined || before.agreed & bit(at)) continue
@@ -134,22 +139,27 @@ function accepts(model: Model, world: World, ballot: number, before: Proposal, v
       : rule.hasConsent(before.standings, among(agreed), among(before.ended))
     const isChosen = consents && rule.isQuorum(next, among(agreed))
     const members = world.members.with(at, after)
-    const proposals = world.proposals.with(ballot, { ...before, agreed, isChosen })
+    const proposals = world.proposals.with(ballot, model.proposal({ ...before, agreed, isChosen }))
     const accepted = { ...world, members, proposals }
     const how = roll ? ' by a roll call' : ''
     const step = () =>
       `${nameOf(at)} accepts ${termText(next)}${isChosen ? `, which is chosen${how}` : ''}`
-    visit(isChosen ? choose(accepted, next, roll) : accepted, step)
+    visit(isChosen ? choose(model, accepted, next, roll) : accepted, step)
   }
 }
 
-/** A roll call cannot know a run that has ended together with a quorum. The guarantees name that exception. */
-function choose(world: World, next: Term, roll = 0): World {
-  const chosen = [...world.chosen, next].sort((one, other) => epochOf(one.id) - epochOf(other.id))
-  const runs = world.runs.map((run) =>
-    roll && (run.holder === undefined || !(roll & bit(run.holder))) && run.stage !== 'holding'
-      ? { ...run, isRemembered: false }
-      : run,
-  )
-  return { ...world, chosen, runs }
+/**
+ * A run whose member is missing from a roll call has ended. If it has done so together with a quorum, its token and its
+ * finished key may be lost. The guarantees name that exception.
+ */
+function choose(model: Model, before: World, next: Term, roll = 0): World {
+  const chosen = [...before.chosen, next].sort((one, other) => epochOf(one.id) - epochOf(other.id))
+  let world = { ...before, chosen } as World
+  for (const [at, run] of before.runs.entries()) {
+    const hasAnswered = run.holder !== undefined && roll & bit(run.holder)
+    if (!roll || hasAnswered || (run.stage === 'bidding' && run.sent === undefined)) continue
+    const runs = world.runs.with(at, model.run({ ...run, isRemembered: false }))
+    world = endRun(model, { ...world, runs }, at, 'exited')
+  }
+  return world
 }

@@ -3,11 +3,12 @@
 import type { Standing } from '../../src/host/coordination/council/acceptor.ts'
 import { idOf, type Seat, type Term } from '../../src/host/coordination/council/term.ts'
 import type { Claim } from '../../src/host/coordination/leases/protocol/claims.ts'
-import { claimOf, Member, RUNS, termText } from './member.ts'
+import { claimOf, Member, termText } from './member.ts'
 import type { Rule } from './rules.ts'
 import type { Scenario } from './scenarios.ts'
 
 export interface Proposal {
+  readonly ballot: number
   /** The members that had ended before the first promise. Only these are known to a roll call. */
   readonly ended: number
   /** The members that have agreed in the present phase. */
@@ -23,8 +24,8 @@ export interface Proposal {
 }
 
 export interface Run {
-  /** `slow`: its grant has taken so long that a renewal must confirm it. `finished`: a quorum has confirmed its end. */
-  readonly stage: 'bidding' | 'slow' | 'holding' | 'finishing' | 'finished' | 'over'
+  /** `finished`: a quorum has confirmed its end. */
+  readonly stage: 'bidding' | 'holding' | 'finishing' | 'finished' | 'over'
   /** Its member; undefined for a caller that takes no other part. */
   readonly holder: number | undefined
   /** The last claim that it has sent, and the votes for that. */
@@ -38,11 +39,14 @@ export interface Run {
   readonly isRemembered: boolean
 }
 
+/** The one object for all parts that are equal. */
+export type Unique<T> = T & { readonly id: number }
+
 export interface World {
   /** Undefined after its end. */
   readonly members: readonly (Member | undefined)[]
-  readonly proposals: readonly (Proposal | undefined)[]
-  readonly runs: readonly Run[]
+  readonly proposals: readonly (Unique<Proposal> | undefined)[]
+  readonly runs: readonly Unique<Run>[]
   /** The terms that have been chosen, in the order of their ids. */
   readonly chosen: readonly Term[]
   readonly now: number
@@ -51,8 +55,7 @@ export interface World {
 /** Receives each world that one step leads to. The text of the step is made only for a counterexample. */
 export type Visit = (world: World, step: () => string, fault?: string) => void
 
-const NAMES = 'abcde'
-export const MEMBERS_MAX = NAMES.length
+const NAMES = 'abcdefghijklmnopqrstuvwxyz'
 
 export const nameOf = (at: number): string => NAMES.charAt(at)
 export const placeOf = ({ name }: Seat): number => NAMES.indexOf(name)
@@ -73,8 +76,8 @@ export class Model {
   /** For each proposal: its id, and all terms that it may propose. */
   readonly ballots: readonly { readonly id: string; readonly terms: readonly Term[] }[]
   readonly #claims = new Map<string, Claim>()
-  readonly #idByPart = new WeakMap<object, number>()
-  readonly #idByText = new Map<string, number>()
+  readonly #proposals = new Map<string, Unique<Proposal>>()
+  readonly #runs = new Map<string, Unique<Run>>()
 
   constructor(rule: Rule, scenario: Scenario) {
     this.rule = rule
@@ -88,73 +91,76 @@ export class Model {
 
   claim(run: number, stage: Claim['stage'], untilMs: number): Claim {
     const text = `${run} ${stage} ${untilMs}`
-    if (!this.#claims.has(text)) this.#claims.set(text, claimOf(run, stage, untilMs))
+    if (!this.#claims.has(text))
+      this.#claims.set(text, claimOf(run, this.scenario.tokens[run - 1] ?? 0, stage, untilMs))
     return this.#claims.get(text) as Claim
+  }
+
+  proposal(proposal: Proposal): Unique<Proposal> {
+    return unique(this.#proposals, proposalText(proposal), proposal)
+  }
+
+  run(run: Run): Unique<Run> {
+    return unique(this.#runs, runText(run), run)
   }
 
   /** Members are interchangeable, so the first term has the first ones as seats. All members know it. */
   *firstWorlds(): Iterable<[World, string]> {
-    const { ends, members, runsEnd, starts } = this.scenario
+    const { ends, members, starts, tokens } = this.scenario
     const places = Array.from({ length: members }, (_, at) => at)
-    const warm = places.map((last) => termOf(idOf(0, 'founder'), places.slice(0, last + 1)))
-    const terms = starts.flatMap((start) => (start === 'warm' ? warm : [undefined]))
-    const holders = ends > 0 && runsEnd.length > 0 ? places : [undefined]
+    const terms = starts.map((seats) =>
+      seats === 0 ? undefined : termOf(idOf(0, 'founder'), places.slice(0, seats)),
+    )
+    const holders = ends > 0 && tokens.length > 0 ? places : [undefined]
     for (const term of terms)
       for (const holder of holders) {
-        // The run with the higher token is the one that a roll call must not forget.
-        const runOf = (run: number): Run => ({
-          stage: 'bidding',
-          holder: run === RUNS.length ? holder : undefined,
-          votes: 0,
-          isRemembered: false,
-        })
+        const runOf = (run: number) =>
+          this.run({
+            stage: 'bidding',
+            holder: run === tokens.length ? holder : undefined,
+            votes: 0,
+            isRemembered: false,
+          })
         const world = {
           members: places.map(() => (term ? this.fresh.adopt(term) : this.fresh)),
           proposals: this.ballots.map(() => undefined),
-          runs: runsEnd.length > 0 ? RUNS.map(runOf) : [],
+          runs: tokens.map((_, at) => runOf(at + 1)),
           chosen: term ? [term] : [],
           now: 0,
         }
-        const where = holder === undefined ? '' : `, run ${RUNS.length} on ${nameOf(holder)}`
-        yield [world, `${term ? `term ${termText(term)}` : 'no term'}${where}`]
+        const where = holder === undefined ? '' : `, run ${tokens.length} on ${nameOf(holder)}`
+        yield [world, `start in ${termText(term)}${where}`]
       }
-  }
-
-  /** Equal for worlds that have the same future. */
-  keyOf({ chosen, members, now, proposals, runs }: World): string {
-    const ids = [now, this.#idOf(chosen, () => chosen.map(termText).join())]
-    for (const member of members) ids.push(member?.id ?? 0)
-    for (const one of proposals) ids.push(one ? this.#idOf(one, proposalText) : 0)
-    for (const run of runs) ids.push(this.#idOf(run, runText))
-    // Two characters for each id.
-    const codes: number[] = []
-    for (const id of ids) codes.push(id >> 16, id & 0xffff)
-    return String.fromCharCode(...codes)
-  }
-
-  #idOf<T extends object>(part: T & { id?: number }, textOf: (part: T) => string): number {
-    let id = this.#idByPart.get(part)
-    if (id === undefined) {
-      const text = textOf(part)
-      id = this.#idByText.get(text) ?? this.#idByText.size + 1
-      this.#idByText.set(text, id)
-      this.#idByPart.set(part, id)
-    }
-    return id
   }
 }
 
-function proposalText({ agreed, ended, isChosen, next, roll, standings, table }: Proposal): string {
-  if (isChosen) return 'chosen'
+/** Equal for worlds that began alike and have the same future. It has two characters for each part. */
+export function keyOf({ members, now, proposals, runs }: World): string {
+  const codes = [now]
+  for (const parts of [members, proposals, runs])
+    for (const part of parts) codes.push((part?.id ?? 0) >> 16, (part?.id ?? 0) & 0xffff)
+  return String.fromCharCode(...codes)
+}
+
+function unique<T>(partByText: Map<string, Unique<T>>, text: string, part: T): Unique<T> {
+  const known = partByText.get(text) ?? { ...part, id: partByText.size + 1 }
+  partByText.set(text, known)
+  return known
+}
+
+function proposalText(proposal: Proposal): string {
+  const { agreed, ballot, ended, isChosen, next, roll, standings, table } = proposal
+  if (isChosen) return termText(next)
   const reported = standings.flatMap(({ term, attempts }) => [
     termText(term),
     ...attempts.map((attempt) => `?${termText(attempt)}`),
   ])
-  return `${ended} ${agreed} ${table.id} ${termText(next)} ${roll} ${[...new Set(reported)].sort()}`
+  const phase = `${termText(next)} ${roll} ${agreed}`
+  return `${ballot} ${phase} ${ended} ${table.id} ${[...new Set(reported)].sort()}`
 }
 
 function runText({ holder, isRemembered, sent, stage, votes, votesIn, won, wonIn }: Run): string {
-  const asked = `${sent?.stage} ${sent?.untilMs} ${termText(votesIn)} ${votes}`
+  const asked = `${sent?.run} ${sent?.stage} ${sent?.untilMs} ${termText(votesIn)} ${votes}`
   return `${stage} ${holder} ${isRemembered} ${asked} ${won?.untilMs} ${termText(wonIn)}`
 }
 
