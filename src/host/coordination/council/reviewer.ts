@@ -1,0 +1,262 @@
+// Decides when this node reviews the council (review.ts).
+//
+// Seats review in their order, so that two rarely propose at once; if they do, one fails and tries again. Other members
+// review only when a call lacks its quorum, or the seats are gone. A healthy council sends nothing.
+
+import { backOffMs } from '../../../core/base/back-off.ts'
+import type { Millis } from '../../../core/index.ts'
+import type { Alarm } from '../../base/clock.ts'
+import type { TableHost } from '../hand-over/table.ts'
+import type { Records } from './envoy.ts'
+import type { Fence } from './fence.ts'
+import { type Finding, type ReviewParts, registrarsOf, review, wantedSeats } from './review.ts'
+import type { Obstacle } from './roll-call-rule.ts'
+import { SEASON_MS } from './seating.ts'
+import { isQuorum, SEATS_MAX, type Seat, type Term } from './term.ts'
+
+/** Each further rank reviews this much later. */
+const RANK_MS = 250
+const PAUSE_MS_MIN = 5
+const PAUSE_MS_MAX = 2000
+/** A seat that has promised and hears of no new term proposes one itself, after so many times for an answer. */
+const STUCK_ANSWERS = 3
+/** Among many members, the first seat tells a new registrar within this time. */
+const REGISTRY_MS = 5000
+/** Seats that the seeds have not listed yet are looked up again, at pauses between these. */
+const UNLISTED_MS_MIN = 5000
+const UNLISTED_MS_MAX = 600_000
+
+export interface ReviewerParts extends ReviewParts {
+  readonly fence: Fence
+  readonly records: Records
+  /** Sends the term to the members that should know it. */
+  readonly spread: () => void
+  readonly onChosen: (term: Term, polled: Iterable<string>) => void
+  readonly onReviewed: () => void
+}
+
+export class Reviewer {
+  state: 'joining' | 'running' | 'leaving' | 'closed' = 'joining'
+  obstacle: Obstacle | undefined
+  adoptedMs: Millis = 0
+  readonly #parts: ReviewerParts
+  readonly #host: TableHost
+  readonly #alarm: Alarm
+  #ownSeat: Seat | undefined
+  #isReviewing = false
+  #doubts = false
+  /** A member or the term has changed since the last review began. */
+  #isStale = false
+  /** A leave need not wait for a hand-over of the seat any more. */
+  #hasResigned = false
+  #dueMs = Number.POSITIVE_INFINITY
+  #reviewedMs = Number.NEGATIVE_INFINITY
+  #promisedMs: Millis = 0
+
+  constructor(parts: ReviewerParts) {
+    this.#parts = parts
+    this.#host = parts.host
+    this.#alarm = parts.host.clock.alarm(() => this.#ring())
+  }
+
+  start(): void {
+    if (this.state === 'joining') this.state = 'running'
+    this.#plan()
+  }
+
+  /** A call has found no term, or no quorum. A lone node needs no timer for its review. */
+  doubt(): void {
+    this.#doubts = true
+    if (this.state === 'joining') this.state = 'running'
+    if (this.#host.clock.now() >= this.#nextReviewMs) this.#ring()
+    else this.#by(this.#nextReviewMs)
+  }
+
+  /** Among many, only seats and registrars call the roll. They learn from a poll that the others miss the council. */
+  takeDoubt(): void {
+    if (this.#host.roster.isFew || !this.#mayCallRoll || this.#isReviewing) return
+    this.#doubts = true
+    this.#plan()
+  }
+
+  memberChanged(): void {
+    this.#isStale = true
+    this.#plan()
+  }
+
+  promised(): void {
+    this.#promisedMs = this.#host.clock.now()
+    this.#plan()
+  }
+
+  adopted(ownSeat: Seat | undefined): void {
+    this.#ownSeat = ownSeat
+    this.adoptedMs = this.#host.clock.now()
+    this.#hasResigned &&= this.#parts.records.version === 0
+    this.obstacle = undefined
+    this.#parts.envoy.failures = 0
+    this.memberChanged()
+  }
+
+  leave(): void {
+    if (this.state === 'closed') return
+    this.state = 'leaving'
+    this.#parts.envoy.failures = 0
+    // Without claims, a roll call loses nothing.
+    this.#hasResigned = this.#parts.records.version === 0
+    if (!this.isIdle) this.#by(this.#host.clock.now())
+  }
+
+  get isIdle(): boolean {
+    return !this.#isSeat || this.#hasResigned || !this.#host.roster.hasOthers
+  }
+
+  close(): void {
+    this.state = 'closed'
+    this.#alarm.clear()
+  }
+
+  get #isSeat(): boolean {
+    return this.#ownSeat !== undefined
+  }
+
+  get #term(): Term | undefined {
+    return this.#parts.acceptor.term
+  }
+
+  get #mayCallRoll(): boolean {
+    const { roster, selfName } = this.#host
+    return roster.isFew || this.#isSeat || registrarsOf(this.#parts).includes(selfName)
+  }
+
+  /** The living seats come first, in their order. */
+  get #rank(): number {
+    const { selfName } = this.#host
+    const seats = this.#term?.seats.filter(this.#parts.attendance.mayLive) ?? []
+    if (this.#isSeat) return Math.max(0, seats.indexOf(this.#ownSeat as Seat))
+    const at = registrarsOf(this.#parts).indexOf(selfName)
+    return seats.length + (at < 0 ? SEATS_MAX : at)
+  }
+
+  /** The earliest time of the next review. Two proposers that fail together pause for different times. */
+  get #nextReviewMs(): Millis {
+    const { envoy } = this.#parts
+    const pauseMs = envoy.failures === 0 ? 0 : backOffMs(envoy.failures, PAUSE_MS_MIN, PAUSE_MS_MAX)
+    const stuckMs = this.#promisedMs + STUCK_ANSWERS * envoy.answerMs
+    return Math.max(
+      this.#reviewedMs + pauseMs * (1 + (this.#rank % 8) / 4),
+      this.#isAwaiting ? stuckMs : 0,
+    )
+  }
+
+  /** Whether this node has promised a term to another member that may still complete it. */
+  get #isAwaiting(): boolean {
+    const { isChanging, promised } = this.#parts.acceptor
+    const proposer = promised.slice(promised.indexOf(' ') + 1)
+    const seat = this.#term?.seats.find(({ process }) => process === proposer)
+    const isGone = seat !== undefined && !this.#parts.attendance.mayLive(seat)
+    return isChanging && proposer !== this.#host.processId && !isGone
+  }
+
+  #by(atMs: Millis): void {
+    if (this.state === 'closed' || this.state === 'joining' || atMs >= this.#dueMs) return
+    this.#dueMs = atMs
+    this.#alarm.set(atMs)
+  }
+
+  /** Costs little for a member without a seat, since a join may bring a thousand changes. */
+  #plan(): void {
+    const { clock, roster } = this.#host
+    const term = this.#term
+    const nowMs = clock.now()
+    const isWhole =
+      term !== undefined &&
+      this.obstacle === undefined &&
+      isQuorum(term, this.#parts.attendance.mayLive)
+    if (!this.#isSeat && !this.#doubts && (isWhole || roster.names.size < (term ? 1 : 2))) return
+    if (!this.#isSeat && !this.#doubts && !roster.isFew) return this.#by(nowMs + REGISTRY_MS)
+    const isUrgent = this.#doubts || this.#isStale || this.#isLacking
+    if (isUrgent) this.#by(Math.max(nowMs + RANK_MS * this.#rank, this.#nextReviewMs))
+  }
+
+  /** Whether the term needs a successor, or a roll call has not found one yet. */
+  get #isLacking(): boolean {
+    const { acceptor, attendance } = this.#parts
+    const term = this.#term
+    if (term === undefined || this.obstacle !== undefined) return true
+    if (!this.#isSeat) return !isQuorum(term, attendance.mayLive)
+    if (acceptor.isChanging || !term.seats.every(attendance.mayLive)) return true
+    const declines = this.state === 'leaving' || this.#host.roster.isLeafAmongOthers
+    return declines && !this.#hasResigned
+  }
+
+  #ring(): void {
+    const { clock, roster } = this.#host
+    this.#dueMs = Number.POSITIVE_INFINITY
+    if (this.#isReviewing || this.state === 'closed') return
+    if (clock.now() < this.#nextReviewMs) return this.#by(this.#nextReviewMs)
+    this.#isStale = false
+    const isFirst = this.#isSeat && this.#rank === 0
+    if (isFirst) this.#parts.spread()
+    const isWanted =
+      this.#isLacking &&
+      (this.#isSeat ||
+        ((this.#mayCallRoll || this.obstacle !== undefined) && this.state !== 'leaving'))
+    const isAlone = this.#term === undefined && roster.names.size < 2
+    if (this.#doubts || (isWanted && !isAlone) || (isFirst && this.#wantsOtherSeats()))
+      void this.#review()
+    else if (isFirst) this.#planUpkeep()
+  }
+
+  async #review(): Promise<void> {
+    const { envoy } = this.#parts
+    const needsRollCall = this.#parts.fence.isUp && this.#parts.fence.mayEnd
+    const options = { doubts: this.#doubts, mayCallRoll: this.#mayCallRoll, needsRollCall }
+    const before = this.#term
+    this.#doubts = false
+    this.#isReviewing = true
+    // Only the end of the node rejects a review.
+    const finding = await review(this.#parts, options).catch((): Finding => ({ kind: 'failed' }))
+    this.#isReviewing = false
+    this.#reviewedMs = this.#host.clock.now()
+    if (this.state === 'closed') return
+    if (finding.kind === 'chosen') this.#parts.onChosen(finding.term, finding.polled.keys())
+    else if (this.#term === before) {
+      envoy.failures++
+      this.obstacle = finding.kind === 'failed' ? finding.obstacle : undefined
+      this.#hasResigned ||=
+        this.state === 'leaving' && (finding.kind === 'sound' || this.obstacle !== undefined)
+    }
+    this.#parts.onReviewed()
+    this.#plan()
+    if (this.#isSeat && this.#rank === 0) this.#planUpkeep()
+  }
+
+  #wantsOtherSeats(): boolean {
+    const seats = this.#term?.seats ?? []
+    const hasMoved = ({ name, address }: Seat) =>
+      String(this.#host.roster.view(name)?.address) !== address
+    if (seats.some(hasMoved) || this.#host.clock.now() >= this.#lookUpMs) return true
+    return wantedSeats(this.#parts).some((name, at) => name !== seats[at]?.name)
+  }
+
+  /** When to look for seats that the seeds have not listed yet, as a name does until they are healthy. */
+  get #lookUpMs(): Millis {
+    const isListed = this.#term?.seats.every(({ listedBy }) => listedBy !== undefined)
+    if (isListed || this.#parts.listing.source === '') return Number.POSITIVE_INFINITY
+    const lastMs = Math.max(this.#reviewedMs, this.adoptedMs)
+    return lastMs + Math.min(UNLISTED_MS_MAX, UNLISTED_MS_MIN + (lastMs - this.adoptedMs) / 4)
+  }
+
+  /** Sets the alarm of the first seat for the next member that becomes old enough, and for the next look-up. */
+  #planUpkeep(): void {
+    const { attendance } = this.#parts
+    const nowMs = this.#host.clock.now()
+    for (const name of this.#host.roster.names) {
+      const seasonedMs = attendance.bornMs(name) + SEASON_MS
+      if (seasonedMs > nowMs) this.#by(seasonedMs)
+    }
+    if (this.#wantsOtherSeats()) this.#by(Math.max(nowMs + RANK_MS, this.#nextReviewMs))
+    this.#by(this.#lookUpMs)
+  }
+}
