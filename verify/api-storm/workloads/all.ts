@@ -102,7 +102,14 @@ const GROUPS = {
 type Group = keyof typeof GROUPS
 
 /** `--only` plays these with their own plans. */
-export const NAMED_GROUPS: readonly Group[] = ['council', 'histories', 'mixed-histories', 'slow-member', 'slow-start', 'failed-start']
+export const NAMED_GROUPS: readonly Group[] = [
+  'council',
+  'histories',
+  'mixed-histories',
+  'slow-member',
+  'slow-start',
+  'failed-start',
+]
 
 /** The length is prime to 10, since the last digit of a seed decides its network. */
 const IN_TURN: readonly Group[] = ['all', 'messages', 'all', 'jobs', 'all', 'messages', 'jobs']

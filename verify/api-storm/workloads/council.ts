@@ -51,12 +51,19 @@ export function seatsMinAt({ plan, runs }: World, atMs: number): number {
 /** The voters that have ended in silence, and whose end may still be unknown in this period. */
 export function unaccountedIn(world: World, fromMs: number, toMs: number): readonly Run[] {
   return world.runs.filter((run) => {
-    if (!votes(run) || !run.isKilled || run.stopMs > toMs || hasEvidence(world, run)) return false
+    if (!votes(run) || run.stopMs === NEVER || run.stopMs > toMs || !endsInSilence(world, run))
+      return false
     const successor = world.runs.find(
       ({ name, host, startMs }) => name === run.name && host === run.host && startMs >= run.stopMs,
     )
     return Math.min(successor?.readyMs ?? NEVER, world.settledMs) + REFILL_MS >= fromMs
   })
+}
+
+/** An outage can hide a leave. The port then refuses a connection, but with `tcpOnly` that proves nothing. */
+function endsInSilence(world: World, run: Run): boolean {
+  if (run.isKilled) return !hasEvidence(world, run)
+  return world.plan.network === 'tcp-only' && !world.isHealthy(run.stopMs, run.endMs)
 }
 
 /** Whether silent ends have left the council its quorum throughout this period, as far as no outage met them. */
