@@ -114,9 +114,9 @@ export class Judge {
 
   /** A run renews after a third of its lease, so more than half remains when its host is lost. */
   #checkSilence(key: Key, run: Call, next: Call | undefined): void {
-    const { by, beganMs, endedMs, hasHandle } = run
+    const { by, beganMs, endedMs, keepsTtl } = run
     if (!by.isLost || next === undefined || beganMs > by.exitMs || endedMs < by.exitMs) return
-    const freeMs = hasHandle ? beganMs + HANDLE_TTL_MS : by.exitMs + this.#scene.leaseMs / 2
+    const freeMs = keepsTtl ? beganMs + HANDLE_TTL_MS : by.exitMs + this.#scene.leaseMs / 2
     const what = `${by.id} is lost at ${timeOf(by.exitMs)}, and ${next.by.id} begins at ${timeOf(next.beganMs)}`
     this.#expect('early', key, next.beganMs >= freeMs, what)
   }
@@ -226,12 +226,17 @@ export class Judge {
     })
   }
 
-  /** The hosts whose loss may have taken half of the seats, also together with leaves that no quorum could consent to. */
+  /** The hosts whose loss may have taken half of the seats, also together with kills or leaves. */
   get #lostInTie(): readonly Process[] {
     const { all } = this.#scene.fleet
-    const earlier = all.filter(({ isNew }) => !isNew)
     const staying = all.filter(({ stopMs, isLost }) => stopMs === NEVER || isLost)
-    return Math.min(earlier.length, staying.length) > 2 ? [] : all.filter(({ isLost }) => isLost)
+    return all.filter(({ isLost, exitMs: lossMs }) => {
+      const counted = all.filter(({ isNew, exitMs }) => !isNew && exitMs + VERDICT_MS > lossMs)
+      const crashed = all.filter(
+        ({ hasCrashed, exitMs }) => hasCrashed && Math.abs(exitMs - lossMs) < VERDICT_MS,
+      )
+      return isLost && 2 * crashed.length >= Math.min(SEATS_MAX, counted.length, staying.length)
+    })
   }
 
   /** Whether the members knew of its failure before the fault began. */

@@ -27,8 +27,8 @@ export interface Call {
   settledMs: number
   error?: Error
   readonly haste?: Haste | undefined
-  /** It uses `acquire` with `HANDLE_TTL_MS`. */
-  readonly hasHandle?: boolean
+  /** It uses `acquire` with `HANDLE_TTL_MS`, and no shorter lease. */
+  readonly keepsTtl?: boolean
 }
 
 /** How a call gives up. A `timeoutMs` of 0 makes a try. */
@@ -164,10 +164,11 @@ export class Keys {
     if (by === undefined || by.stopMs < NEVER) return
     const times = { beganMs: NEVER, abortedMs: NEVER, endedMs: NEVER, settledMs: NEVER }
     const hasHandle = kind === 'lock' && this.#random.chance(0.3)
-    const call: Call = { by, atMs: fleet.nowMs, haste, hasHandle, ...times }
+    const leaseMs = use === 'orphan' ? undefined : this.#leaseMs
+    const keepsTtl = hasHandle && leaseMs === undefined
+    const call: Call = { by, atMs: fleet.nowMs, haste, keepsTtl, ...times }
     calls.push(call)
     const run: Run = (grant) => this.#run(call, grant, work)
-    const leaseMs = use === 'orphan' ? DEFAULT_LEASE_MS : this.#leaseMs
     const options = { leaseMs, ...this.#limitsOf(call) }
     const ttlMs = use === 'held' && calls.length === 1 ? FIRST_TTL_MS : HANDLE_TTL_MS
     try {

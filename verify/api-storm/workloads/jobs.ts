@@ -23,7 +23,11 @@ interface Job {
   readonly leaseMs: number | undefined
   readonly throwsAtFirst: boolean
   /** The calls that left it to another member, with the name that they got. */
-  readonly refusals: { readonly run: Run; readonly by?: string | undefined }[]
+  readonly refusals: {
+    readonly run: Run
+    readonly atMs: number
+    readonly by?: string | undefined
+  }[]
   readonly calls: Call<unknown>[]
   /** The run or claim that has succeeded, so that the key must stay taken. */
   done: Hold | undefined
@@ -78,7 +82,7 @@ export const jobs: MakeWorkload = (world, random) => {
 async function claim(world: World, job: Job, run: Run): Promise<void> {
   const { key, quorum } = job.executions
   if (!(await run.node.claim(key, { quorum, ttlMs: TTL_MS, timeoutMs: WAIT_MS })))
-    return void job.refusals.push({ run })
+    return void job.refusals.push({ run, atMs: world.nowMs })
   checkNotDone(job, run)
   job.done = { run, fromMs: world.nowMs, untilMs: world.nowMs }
 }
@@ -100,7 +104,7 @@ async function once(world: World, job: Job, run: Run, wait: boolean): Promise<vo
     },
     { quorum, leaseMs, wait, ttlMs: TTL_MS, timeoutMs: WAIT_MS },
   )
-  if (!ran) job.refusals.push({ run, by })
+  if (!ran) job.refusals.push({ run, atMs: world.nowMs, by })
   if (wait) world.judge('call waits for a run that succeeded')
   if (!wait || all.some(({ isFinished }) => isFinished)) return
   world.violations.push({
@@ -135,19 +139,32 @@ function checkNotDone({ done, executions }: Job, run: Run): void {
   if (done !== undefined) executions.checkExcluded(done, `is taken again by ${run.id}`)
 }
 
-/** Holds under all faults, unless the winner is killed before its first step. */
+/** Holds under all faults, unless the winner is killed before its first step, or its claim is in doubt. */
 function checkRefusals(world: World, { calls, done, executions, refusals, workMs }: Job): void {
-  for (const { run, by } of refusals) {
+  for (const { run, atMs, by } of refusals) {
     const isWinner = (one: { readonly run: Run }) => workMs === undefined || one.run.name === by
     const wasKilled = calls.some(
       (call) => isWinner(call) && call.run.isKilled && call.settledMs >= call.run.stopMs,
     )
-    if (wasKilled) continue
+    const isInDoubt =
+      workMs === undefined && calls.some((call) => mayBeUnrevoked(world, call, atMs))
+    if (wasKilled || isInDoubt) continue
     world.judge('call gives up only for a run that began')
     if (workMs === undefined ? done !== undefined : executions.all.some(isWinner)) continue
     const what = `${run.id} leaves ${executions.key} to ${by ?? 'another member'}, which never ran it`
     world.violations.push({ rule: 'delivery', what })
   }
+}
+
+/** A claim that loses its quorum after its vote rejects. Other calls may find the key taken until it has told the seats. */
+function mayBeUnrevoked(world: World, call: Call<unknown>, refusedMs: number): boolean {
+  const { atMs, error, run, settledMs } = call
+  if (error === undefined || atMs > refusedMs) return false
+  let toldMs = settledMs + RECORD_MS + world.slackMs
+  for (const { fromMs, overMs } of world.outages)
+    if (fromMs <= toldMs) toldMs = Math.max(toldMs, overMs + RECORD_MS)
+  const isCut = !isConnected(world, atMs, toldMs) || !hasCouncil(world, atMs, toldMs)
+  return isCut && (refusedMs <= toldMs || run.stopMs <= toldMs || !hasCouncil(world, atMs, toldMs))
 }
 
 /** Some member takes each key, unless a fault met the calls. */
