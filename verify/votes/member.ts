@@ -14,7 +14,7 @@ import {
   isFinished,
   type Stage,
 } from '../../src/host/coordination/leases/protocol/claims.ts'
-import type { Rule } from './rules.ts'
+import type { End, Rule } from './rules.ts'
 
 const KEY = 'key'
 /** The numbers of all runs and of all tokens that a scenario may have. */
@@ -29,9 +29,6 @@ interface Parts {
   readonly tokens: Tokens
   now: number
 }
-
-/** `released`: the run had won. `withdrawn`: it had not. `exited`: its process has ended. */
-export type End = 'released' | 'withdrawn' | 'exited'
 
 /** Returns false if the member refuses. */
 type Operation = (parts: Parts) => unknown

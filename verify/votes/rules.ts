@@ -12,10 +12,12 @@ import {
 } from '../../src/host/coordination/council/roll-call-rule.ts'
 import { isQuorum, type Seat, type Term } from '../../src/host/coordination/council/term.ts'
 import type { Claim, Claims } from '../../src/host/coordination/leases/protocol/claims.ts'
-import type { End } from './member.ts'
 import type { ScenarioName } from './scenarios.ts'
 
 type Has = (seat: Seat) => boolean
+
+/** `released`: the run had won. `withdrawn`: it had not. `exited`: its process has ended. */
+export type End = 'released' | 'withdrawn' | 'exited'
 
 export interface Rule {
   isQuorum(term: Term, has: Has): boolean

@@ -6,7 +6,8 @@
 
 import type { Claim } from '../../src/host/coordination/leases/protocol/claims.ts'
 import { faultOfGrant } from './invariants.ts'
-import { type End, termText } from './member.ts'
+import { termText } from './member.ts'
+import type { End } from './rules.ts'
 import {
   among,
   bit,

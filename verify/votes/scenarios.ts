@@ -18,7 +18,7 @@ export interface Scenario {
 
 export type ScenarioName = keyof ReturnType<typeof scenariosOf>
 
-/** The scenarios with runs have one change fewer. */
+/** The scenarios with runs have fewer changes, or one member fewer. */
 export function scenariosOf(members: number, changes: number) {
   const starts = Array.from({ length: members }, (_, at) => at + 1)
   const idle = { ends: 0, seeds: 'name', tokens: [], runsEnd: [], ticks: 0 } as const
@@ -30,6 +30,12 @@ export function scenariosOf(members: number, changes: number) {
     // Seeds that end or restart can outvote a silent council. The guarantees name that exception.
     'fixed seeds': { ...terms, starts: [0], seeds: 'fixed' },
     locks: runs,
+    'locks in rival changes': {
+      ...runs,
+      members: members - 1,
+      changes,
+      starts: starts.slice(0, -1),
+    },
     jobs: { ...runs, runsEnd: ['finish'] },
     'ended seats': { ...runs, ends: members - 1, runsEnd: ['release', 'finish'] },
     withdrawals: {

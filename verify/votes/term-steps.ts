@@ -19,11 +19,14 @@ import {
   nameOf,
   type Proposal,
   placeOf,
+  type Unique,
   type Visit,
   type World,
 } from './world.ts'
 
+/** What follows from a proposal is the same in all worlds, so it is computed once. */
 const readyByProposal = new WeakMap<Proposal, readonly Proposal[]>()
+const acceptedByProposal = new WeakMap<Proposal, Unique<Proposal>[]>()
 
 export function termSteps(model: Model, world: World, visit: Visit): void {
   for (const [ballot, proposal] of world.proposals.entries()) {
@@ -124,7 +127,7 @@ function rollCallsOf({ scenario }: Model, proposal: Proposal): readonly RollCall
 
 function accepts(model: Model, world: World, before: Proposal, visit: Visit): void {
   const { rule } = model
-  const { ballot, roll, table } = before
+  const { roll, table } = before
   const next = before.next as Term
   for (const [at, member] of world.members.entries()) {
     if (member === undefined || before.agreed & bit(at)) continue
@@ -133,19 +136,29 @@ function accepts(model: Model, world: World, before: Proposal, visit: Visit): vo
     const pushed = next.seats.some((seat) => placeOf(seat) === at) ? promised.pull(table) : promised
     const after = (rule.inheritsTokens ? pushed.raise(table.token) : pushed).accept(next)
     if (after === undefined) continue
-    const agreed = before.agreed | bit(at)
-    const consents = roll
-      ? (agreed & roll) === roll
-      : rule.hasConsent(before.standings, among(agreed), among(before.ended))
-    const isChosen = consents && rule.isQuorum(next, among(agreed))
+    const proposal = acceptedBy(model, before, at)
+    const { isChosen } = proposal
     const members = world.members.with(at, after)
-    const proposals = world.proposals.with(ballot, model.proposal({ ...before, agreed, isChosen }))
-    const accepted = { ...world, members, proposals }
+    const accepted = { ...world, members, proposals: world.proposals.with(before.ballot, proposal) }
     const how = roll ? ' by a roll call' : ''
     const step = () =>
       `${nameOf(at)} accepts ${termText(next)}${isChosen ? `, which is chosen${how}` : ''}`
     visit(isChosen ? choose(model, accepted, next, roll) : accepted, step)
   }
+}
+
+function acceptedBy(model: Model, before: Proposal, at: number): Unique<Proposal> {
+  const known = acceptedByProposal.get(before) ?? []
+  if (known[at] !== undefined) return known[at]
+  const { ended, next, roll, standings } = before
+  const agreed = before.agreed | bit(at)
+  const consents = roll
+    ? (agreed & roll) === roll
+    : model.rule.hasConsent(standings, among(agreed), among(ended))
+  const isChosen = consents && model.rule.isQuorum(next as Term, among(agreed))
+  known[at] = model.proposal({ ...before, agreed, isChosen })
+  acceptedByProposal.set(before, known)
+  return known[at]
 }
 
 /**
