@@ -5,7 +5,7 @@
 // Invariant: a run that has ended *finishes* its key, which ends all waits. So a waiting member that gets the key
 // knows that the run was cut off. It repeats the run with `takeOver`, and otherwise reports the loss.
 
-import type { Millis } from '../../core/index.ts'
+import { HearsayError, type Millis } from '../../core/index.ts'
 import { codeOf } from '../../host/base/thrown.ts'
 import type { Role } from '../../host/coordination/schedules/hold.ts'
 import type { RunStatus } from '../../host/coordination/schedules/run-notes.ts'
@@ -74,6 +74,8 @@ const CRASH_REPEATS_MAX = 3
 const REPEATS_MAX = 100
 /** A wait rejects with these codes when this node stops. */
 const STOP_CODES: readonly unknown[] = ['HEARSAY_LEFT', 'HEARSAY_CLOSED']
+const TOO_LATE =
+  'the members decided so late that this run, or ten later ones, have begun elsewhere; see `hearsay jobs`'
 
 export function firstState(role: Role, takeOver: boolean, hasInterval: boolean): RunState {
   const at: Step = { step: role === 'runs' ? 'ask' : 'watch' }
@@ -91,12 +93,7 @@ export function next(state: RunState, event: RunEvent): RunState {
     case 'unfit':
       return to({ step: 'withdraw' })
     case 'noted':
-      // The report of its end may still be on its way to the seats, as after a stall.
-      if (event.status.isOver) return to({ step: 'finish' })
-      if (takeOver) return takeTurn(state, event.status, event.candidate)
-      if (isFirstTry && event.status.runner === undefined)
-        return to({ step: 'count-start' }, { isCounted: true })
-      return to({ step: 'report-loss', cause: 'no-take-over' })
+      return afterNote(state, event.status, event.candidate)
     case 'revoked':
       return to({ step: isFirstTry ? 'release' : 'pass' })
     case 'done':
@@ -158,6 +155,19 @@ function endAfterRejection(state: RunState, error: unknown, isCancelled: boolean
   if (isCancelled || STOP_CODES.includes(codeOf(error))) return { step: 'end', isOver: false }
   // `once` gives up after three interrupted repeats here. The counts in the note limit any further ones.
   return { step: 'end', isOver: false, failure: { error } }
+}
+
+function afterNote(state: RunState, status: RunStatus, candidate: Candidate): RunState {
+  // The seats may lack its end: after a stall, or if a member of 0.10.0 has run it.
+  if (status.isOver) return { ...state, at: { step: 'finish' } }
+  const seemsNew = state.role === 'runs' && status.runner === undefined
+  if (seemsNew && status.mayHaveRun) {
+    const error = new HearsayError('HEARSAY_TIMEOUT', TOO_LATE, { reason: 'silent' })
+    return { ...state, at: { step: 'finish', failure: { error } } }
+  }
+  if (state.takeOver) return takeTurn(state, status, candidate)
+  if (seemsNew) return { ...state, isCounted: true, at: { step: 'count-start' } }
+  return { ...state, at: { step: 'report-loss', cause: 'no-take-over' } }
 }
 
 /** With `takeOver`: whether the member that has the key starts the job, passes its turn, or gives the run up. */

@@ -84,6 +84,12 @@ function pruned(runs: readonly Run[]): readonly Run[] {
   return runs.filter((run) => kept.includes(run))
 }
 
+/** Whether a record has a run for this time, or so many later ones that it would have dropped that. */
+export function mayHaveRun({ runs }: JobRecord, plannedMs: Millis): boolean {
+  const later = runs.filter((run) => run.plannedMs > plannedMs)
+  return later.length >= RECENT_MAX || runs.some((run) => run.plannedMs === plannedMs)
+}
+
 /** A loss is kept apart, because it may turn out to be wrong, and the failure before it counts again then. */
 const SHOWN_RESULTS: readonly (readonly Run['result'][])[] = [
   ['succeeded'],

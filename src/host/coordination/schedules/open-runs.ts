@@ -22,6 +22,7 @@ import { ASK_MS } from '../hand-over/times.ts'
 import { type Follower, Followers } from './followers.ts'
 import { Histories } from './histories.ts'
 import { Hold, type HoldParts, type Role } from './hold.ts'
+import { mayHaveRun } from './job-record.ts'
 import { type Note, type PlannedRun, REPLICAS, readNotes, writeNotes } from './run-notes.ts'
 import { ScheduleTable } from './schedule-table.ts'
 
@@ -160,7 +161,9 @@ export class OpenRuns implements Part {
   async #mergeHere(note: Note): Promise<readonly Note[]> {
     this.table.writeNote(note)
     await this.table.arrived()
-    return [this.table.notes.find(note, this.now()) ?? note]
+    const merged = this.table.notes.find(note, this.now()) ?? note
+    const record = this.table.records.get(note.job, this.now())
+    return [record && mayHaveRun(record, note.plannedMs) ? { ...merged, mayHaveRun: true } : merged]
   }
 
   async #openHere(): Promise<readonly Note[]> {

@@ -34,6 +34,8 @@ interface RunCounts {
 /** What the replicas know of a run. */
 export interface RunStatus extends RunCounts, Pick<PlannedRun, 'runner'> {
   readonly isOver: boolean
+  /** Set in answers: the record of the job has this run, or may have dropped it. Notes of ended runs are dropped sooner. */
+  readonly mayHaveRun?: true | undefined
 }
 
 export interface Note extends PlannedRun, RunStatus {
@@ -116,6 +118,7 @@ export function joined(known: Note, note: Note): Note {
     leaves: Math.max(known.leaves, note.leaves),
     isOver: known.isOver || note.isOver,
     isLost: known.isLost || note.isLost,
+    mayHaveRun: known.mayHaveRun ?? note.mayHaveRun,
     untilMs: Math.max(known.untilMs, note.untilMs),
   }
 }
@@ -142,7 +145,7 @@ export function writeNotes(notes: readonly Note[], nowMs: Millis): object[] {
 export function readNotes(value: unknown, nowMs: Millis): readonly Note[] {
   return listOf(value, NOTES_MAX).map((note) => {
     const { job, plannedMs, noOverlap, isOver, ttlMs } = fieldsOf(note)
-    const { ageMs = 0, isLost, runner, starts = 0, leaves = 0 } = fieldsOf(note)
+    const { ageMs = 0, isLost, mayHaveRun, runner, starts = 0, leaves = 0 } = fieldsOf(note)
     return {
       job: textOf(job, KEY_LENGTH_MAX),
       plannedMs: numberOf(plannedMs, -DATE_MS_MAX, DATE_MS_MAX),
@@ -153,6 +156,7 @@ export function readNotes(value: unknown, nowMs: Millis): readonly Note[] {
       leaves: numberOf(leaves, 0, Number.MAX_SAFE_INTEGER),
       isOver: isOver === true,
       isLost: isOver === true && isLost === true,
+      mayHaveRun: mayHaveRun === true || undefined,
       untilMs: nowMs + numberOf(ttlMs, 0, NOTE_MS),
     }
   })

@@ -1,6 +1,6 @@
 // Scheduled runs under partitions, stalls of the council and leaves: how often they begin, and what the log says.
 
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { runOnce, type ScheduledRun, type ScheduleOptions } from '../../../../src/adapters/once.ts'
 import type { SimClusterOptions } from '../../../../src/testing/index.ts'
 import { loggerTo } from '../rig.ts'
@@ -57,6 +57,25 @@ test('a tick that has waited out a partition does not repeat a run that was cut 
   expect(rig.runs).toMatchObject([{ member: 'n2' }])
   expect(rig.said('was cut off')).toHaveLength(1)
 })
+
+test.each([{}, { takeOver: true }])(
+  'late ticks with %j repeat no run whose finished key the council has lost',
+  async (options) => {
+    const rig = await loggingRig(options)
+    const { cluster } = rig
+    // The keys of the runs seem to be another council's, since they end at once.
+    for (const node of cluster.nodes) {
+      const { once } = node
+      vi.spyOn(node, 'once').mockImplementation(async (key, job, terms = {}) => {
+        if (node.name === 'n1') await new Promise<void>((done) => cluster.after(20_000, done))
+        return once(key, job, Object.assign({}, terms, { ttlMs: 1 }))
+      })
+    }
+    for (let day = 1; day <= 20; day++) await rig.tick(day, {}, cluster.nodes.slice(0, 2))
+    await cluster.run(MINUTE_MS)
+    expect(rig.runs.map(({ member }) => member)).toEqual(Array(20).fill('n2'))
+  },
+)
 
 test.each([{}, { takeOver: true }])(
   'a waiting member with %j that is cut off for ten minutes leaves a finished run alone',
