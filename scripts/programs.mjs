@@ -9,6 +9,10 @@ export const programs = {
   bench: {
     cluster: { does: 'real nodes: start, idle cost, events and failures', node: GC },
     compare: { does: 'the same measurements beside memberlist; needs Go' },
+    council: {
+      does: 'one job among 1000 members, and 300,000 job keys through a deployment',
+      node: ['--max-old-space-size=8192', ...SIMULATION],
+    },
     glomers: { does: 'broadcasts and a counter as the Gossip Glomers challenges set them' },
     growth: { does: 'costs at ten times the usual members, seeds, events and requests', node: GC },
     limits: { does: 'a rate-limit hit among many clients and members' },
