@@ -25,12 +25,6 @@ async function seated(nodes: number, seeds: 'name' | 'fixed') {
   return { cluster, seats, others }
 }
 
-/** Their hosts vanish: no packet arrives, and no connection is refused. */
-function lose(cluster: SimCluster, names: readonly string[]): void {
-  cluster.partition(names)
-  for (const name of names) cluster.kill(name)
-}
-
 test.each([
   [2, 1],
   [4, 2],
@@ -42,7 +36,7 @@ test.each([
     await using cluster = stage.cluster
     const names = [...seats, ...others]
     const survivor = names.at(-1) as string
-    lose(cluster, names.slice(0, count))
+    for (const name of names.slice(0, count)) cluster.crash(name)
     await cluster.run(180_000)
     const [finding] = await findingsOn(cluster, survivor)
     expect(finding).toMatchObject({ severity: 'error', check: 'council' })
@@ -60,7 +54,7 @@ test('a member that joined after the loss can remove a seat that its table never
   const { seats, ...stage } = await seated(2, 'fixed')
   await using cluster = stage.cluster
   const [lost, survivor] = seats as [string, string]
-  lose(cluster, [lost])
+  cluster.crash(lost)
   await cluster.run(120_000)
   const late = cluster.start('late')
   await cluster.run(30_000)
@@ -74,6 +68,24 @@ test('a member that joined after the loss can remove a seat that its table never
   await cluster.complete(removeEverywhere(late, lost))
   await cluster.run(5000)
   expect(await cluster.complete(late.claim('report'))).toBe(true)
+})
+
+test('a lost seat whose name has returned at another address can be removed, and its successor stays', async () => {
+  const { seats, ...stage } = await seated(2, 'fixed')
+  await using cluster = stage.cluster
+  const [lost, survivor] = seats as [string, string]
+  cluster.crash(lost)
+  await cluster.run(120_000)
+  const successor = cluster.start(lost, options, { newAddress: true })
+  await cluster.run(60_000)
+  expect(cluster.node(survivor).members({ status: 'alive' })).toHaveLength(2)
+  expect((await findingsOn(cluster, survivor))[0]?.fix).toContain(`hearsay remove ${lost}`)
+  await cluster.complete(removeEverywhere(cluster.node(survivor), lost))
+  await cluster.run(5000)
+  expect(await cluster.complete(successor.claim('report'))).toBe(true)
+  await expect(cluster.complete(cluster.node(survivor).remove(lost))).rejects.toMatchObject({
+    code: 'HEARSAY_MEMBER_ALIVE',
+  })
 })
 
 test('a member that is cut off advises no removal without proof from the host', async () => {
@@ -108,7 +120,7 @@ test('after a name has settled a lost host, no finding of the council or of its 
   const { seats, ...stage } = await seated(2, 'name')
   await using cluster = stage.cluster
   const [lost, survivor] = seats as [string, string]
-  lose(cluster, [lost])
+  cluster.crash(lost)
   await cluster.run(20_000)
   await expect(
     cluster.complete(cluster.node(survivor).claim('nightly', { timeoutMs: 9000 })),

@@ -19,8 +19,7 @@ test('the majority returns at every member after removals at one', async () => {
   await using cluster = await simCluster({ nodes: 6, seeds: 'fixed', options: { logger: false } })
   await cluster.run(70_000)
   const lost = ['n1', 'n2', 'n3', 'n4']
-  cluster.partition(lost)
-  for (const name of lost) cluster.kill(name)
+  for (const name of lost) cluster.crash(name)
   await cluster.run(60_000)
   const claim = (at: string) => cluster.complete(cluster.node(at).claim(at))
   await expect(claim('n6')).rejects.toMatchObject({ code: 'HEARSAY_NO_QUORUM' })
