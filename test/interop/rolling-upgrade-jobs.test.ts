@@ -1,5 +1,7 @@
 // Locks and jobs during the rolling upgrade and its rollback, also as operators see them: in Prometheus with the alerts
-// of both releases, in `hearsay doctor`, in the history of jobs and in the log.
+// of both releases, in `hearsay doctor`, in the history of jobs and in the log. The releases vote by different rules, so
+// upgraded members grant nothing while an old one lives. The last to be upgraded, and the first to be rolled back, has
+// tags so full that they hide its release.
 
 import { writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, test } from 'vitest'
@@ -11,7 +13,7 @@ import { describeWith } from './support/missing.ts'
 import { loopback } from './support/place.ts'
 import { run } from './support/program.ts'
 import { Prometheus } from './support/prometheus.ts'
-import { Deployment, type Life, nameOf, PLACES } from './support/upgrade/deployment.ts'
+import { Deployment, type Life, PLACES } from './support/upgrade/deployment.ts'
 import { WAIT_MS } from './support/upgrade/process.ts'
 import { at, until } from './support/waiting.ts'
 
@@ -20,9 +22,17 @@ const PERIOD_MS = 2000
 const START_MS = Date.UTC(2025, 0)
 /** A timer may ring this much before its time. */
 const EARLY_MS = 50
-const KEYS_EACH_STEP = 20
+const KEYS_EACH_STEP = 4
+const FULL_TAGS = { k: 'x'.repeat(500) }
+const REASON = /runs? release 0\.10\.0/
+/** Release 0.10.0 takes a member with such tags for one of a far earlier release, in its log and in `doctor`. */
+const MISTAKES_FULL_TAGS = /runs an earlier release.*\(member: shop-2-0\)/
+/** From the leave of the last old member to a lock at each of the others. */
+const RESUMED_MS = 10_000
 /** A slow machine can begin these, and a replacement shows as a split between two scrapes. Each needs five minutes to fire. */
 const MAY_BE_PENDING = ['LinkStuck', 'Overloaded', 'SlowMember', 'Split']
+/** These begin while calls wait for the end of the upgrade. */
+const OF_THE_WAIT = ['CouncilBlocked', 'NoQuorum']
 
 interface Work {
   readonly fromMs: number
@@ -36,37 +46,43 @@ interface Journal {
   readonly leads: readonly Work[]
   readonly majorityHolds: readonly Work[]
   readonly holds: readonly Work[]
+  /** A lock that is held until its signal aborts. */
+  readonly desks: readonly Work[]
   readonly imports: readonly Work[]
   readonly failures: readonly string[]
 }
 
-/** What the members say after one replacement. */
+/** What one member says after a replacement. */
+interface Answers {
+  readonly dist: string
+  /** 'granted', or the error. */
+  readonly lock: string
+  /** For each key of this step, whether its job ran here, or the error. */
+  readonly jobs: readonly (boolean | string)[]
+  /** The histories of `report` and `invoices`. */
+  readonly histories: readonly JobHistory[]
+  /** The output of its own release's `doctor`. */
+  readonly doctor: string
+}
+
 interface Step {
-  /** The keys of `once` that have run, when each member asked for those of this step and all earlier ones. */
-  readonly ran: readonly string[]
-  /** The replaced member, and whom each member names while that one holds a lock. */
-  readonly name: string
-  readonly holders: readonly string[]
+  readonly isMixed: boolean
   readonly failure: string
-  /** By member, the histories of `report`, `invoices` and `import`. */
-  readonly histories: readonly (readonly JobHistory[])[]
-  /** By member, the output of its own release's `doctor`. */
-  readonly doctors: readonly string[]
+  readonly answers: readonly Answers[]
 }
 
 const deployment = new Deployment<Journal>({
   family: FAMILY,
   workload: 'jobs',
   terms: { startMs: START_MS, periodMs: PERIOD_MS },
-  nodesAt: () => [{}],
+  nodesAt: (place) => [place === 2 ? { tags: FULL_TAGS } : {}],
 })
 const lives: (Life & Journal)[] = []
 const steps: Step[] = []
 const servers: Prometheus[] = []
+let resumedMs = Number.NaN
 
 const periodOf = (ms: number) => Math.floor((ms + EARLY_MS - START_MS) / PERIOD_MS)
-const keysUpTo = (step: number) =>
-  Array.from({ length: KEYS_EACH_STEP * (step + 1) }, (_, index) => `job ${index}`)
 const historyAt = (place: number, job: string) =>
   deployment.at(place).ask<JobHistory>('history', job)
 
@@ -89,35 +105,40 @@ async function doctorAt(place: number): Promise<string> {
   )
 }
 
+const isGranted = async () =>
+  (await deployment.askAll('tryLock')).every((answer) => answer === 'granted')
+
 async function replace(place: number, dist: string): Promise<void> {
   lives.push(await deployment.end(place, 'leave'))
+  const leftMs = performance.now()
   await deployment.kill([place])
+  if (dist === TODAY && deployment.running.every((one) => one.dist === TODAY)) {
+    await until('the upgraded members grant locks', isGranted, WAIT_MS)
+    resumedMs = performance.now() - leftMs
+    await deployment.at(0).ask('holdDesk')
+  }
   await deployment.launch(dist, place).ask('serve')
   await deployment.untilAllMeet()
-  await deployment.untilAtWork()
 }
 
-async function holdersWhileHeldAt(place: number): Promise<readonly string[]> {
-  await deployment.at(place).ask('acquire')
-  const holders = await deployment.askAll<string>('holder')
-  await deployment.at(place).ask('release')
-  return holders
+async function answersAt(place: number): Promise<Answers> {
+  const one = deployment.at(place)
+  const keys = Array.from({ length: KEYS_EACH_STEP }, (_, index) => `job ${steps.length} ${index}`)
+  const [jobs, lock] = await Promise.all([
+    one.ask<Answers['jobs']>('runEach', keys),
+    one.ask<string>('tryLock'),
+  ])
+  const histories = await Promise.all(['report', 'invoices'].map((job) => historyAt(place, job)))
+  return { dist: one.dist, lock, jobs, histories, doctor: await doctorAt(place) }
 }
 
-async function replaceAll(dist: string, failure: string): Promise<void> {
+async function replaceAll(places: readonly number[], dist: string, failure: string): Promise<void> {
   await failOnce(failure)
-  for (const place of PLACES) {
+  for (const place of places) {
     await replace(place, dist)
-    const historiesAt = (one: number) =>
-      Promise.all(['report', 'invoices', 'import'].map((job) => historyAt(one, job)))
-    steps.push({
-      ran: (await deployment.askAll<string[]>('runEach', keysUpTo(steps.length))).flat(),
-      name: nameOf(place),
-      holders: await holdersWhileHeldAt(place),
-      failure,
-      histories: await Promise.all(PLACES.map(historiesAt)),
-      doctors: await Promise.all(PLACES.map(doctorAt)),
-    })
+    const isMixed = place !== places.at(-1)
+    if (!isMixed) await deployment.untilAtWork()
+    steps.push({ isMixed, failure, answers: await Promise.all(PLACES.map(answersAt)) })
   }
 }
 
@@ -128,33 +149,64 @@ function overlapsIn(works: readonly Work[]): readonly Work[] {
     .filter(({ fromMs }, index) => !(fromMs >= (at(inOrder, index).toMs ?? Number.NaN)))
 }
 
-function testJobs(): void {
-  test('the interval job runs once in each period in which a scheduler fired', () => {
-    const periods = lives.flatMap(({ runs }) => runs.map(periodOf))
-    expect(periods.filter((one, index) => periods.indexOf(one) !== index)).toEqual([])
-    const served = new Set(periods)
-    const due = new Set(lives.flatMap(({ ticks }) => ticks.map(periodOf)))
-    // The schedulers stopped in the last period, perhaps during its vote.
-    due.delete(Math.max(...due))
-    expect([...due].filter((period) => !served.has(period))).toEqual([])
+function testWait(): void {
+  test('beside an old member, each upgraded one rejects locks and jobs with that reason, and so says doctor', () => {
+    const mixed = steps.filter(({ isMixed }) => isMixed).flatMap(({ answers }) => answers)
+    const upgraded = mixed.filter(({ dist }) => dist === TODAY)
+    expect(upgraded).toHaveLength(6)
+    for (const { lock, jobs, doctor } of upgraded) {
+      for (const text of [lock, doctor]) expect(text).toMatch(REASON)
+      // A key may also be known as taken.
+      for (const job of jobs) if (job !== false) expect(job).toMatch(REASON)
+    }
   })
 
-  test('each key runs once, and stays taken through all later replacements', () => {
-    expect(steps.flatMap(({ ran }) => ran).sort()).toEqual(keysUpTo(steps.length - 1).sort())
+  test('locks are granted within seconds after the last old member has left', () => {
+    expect(resumedMs).toBeLessThan(RESUMED_MS)
+  })
+
+  test('after the upgrade and after the rollback, each member gets locks, and each job runs', () => {
+    for (const { answers } of steps.filter(({ isMixed }) => !isMixed)) {
+      expect(answers.map(({ lock }) => lock)).toEqual(PLACES.map(() => 'granted'))
+      const jobs = answers.flatMap((one) => one.jobs)
+      expect(jobs.filter((job) => job !== false)).toEqual(Array(KEYS_EACH_STEP).fill(true))
+    }
+  })
+
+  test('calls fail only by their time limit, or for lack of votes', () => {
+    const errors = lives.flatMap((life) => life.errors)
+    expect(
+      errors.filter((text) => !/could not begin|too few members/.test(text) && !REASON.test(text)),
+    ).toEqual([])
+  })
+}
+
+function testJobs(): void {
+  test('the interval job runs at most once in each period, on both releases', () => {
+    const periods = lives.flatMap(({ runs }) => runs.map(periodOf))
+    expect(periods.filter((one, index) => periods.indexOf(one) !== index)).toEqual([])
+    const working = lives.filter(({ runs }) => runs.length > 0).map(({ dist }) => dist)
+    expect(new Set(working)).toEqual(new Set([LAST, TODAY]))
+  })
+
+  test('no key that all members ask for runs twice', () => {
+    for (const { answers } of steps) {
+      const ran = answers.flatMap(({ jobs }) =>
+        jobs.flatMap((job, key) => (job === true ? key : [])),
+      )
+      expect(ran).toEqual([...new Set(ran)])
+    }
   })
 
   test('each member has the whole history of each job after each replacement', () => {
-    const { sinceMs } = at(at(at(steps, 0).histories, 0), 0)
-    let successMs = 0
-    for (const { histories, failure } of steps) {
-      const successes = histories.map((one) => at(one, 0).lastSuccess?.plannedMs ?? 0)
-      expect(Math.min(...successes)).toBeGreaterThan(successMs)
-      successMs = Math.min(...successes)
-      for (const [report, invoices, imports] of histories) {
+    const { sinceMs } = at(at(at(steps, 0).answers, 0).histories, 0)
+    for (const { answers, failure } of steps) {
+      for (const [report, invoices] of answers.map(({ histories }) => histories)) {
         // Times travel as ages, so each transfer makes them a little later.
         expect(report?.sinceMs).toBeLessThan(sinceMs + 5000)
+        expect(report?.lastSuccess).toBeDefined()
+        expect(report?.lastFailure).toBeUndefined()
         expect(invoices?.lastFailure).toMatchObject({ result: 'failed', errorType: failure })
-        expect([report?.lastFailure, imports?.lastFailure]).toEqual([undefined, undefined])
       }
     }
   })
@@ -177,8 +229,11 @@ function testLocks(): void {
     },
   )
 
-  test('members of both releases name the holder of a lock', () => {
-    for (const { name, holders } of steps) expect(holders).toEqual(PLACES.map(() => name))
+  test('a lock aborts its signal in the rollback, before any old member gets one', () => {
+    const [desk] = lives.flatMap(({ desks }) => desks)
+    const later = lives.filter(({ dist }) => dist === LAST).flatMap(({ holds }) => holds)
+    const starts = later.map(({ fromMs }) => fromMs).filter((ms) => ms > (desk?.fromMs ?? 0))
+    expect(desk?.toMs).toBeLessThan(Math.min(...starts))
   })
 
   test('a singleton moves without overlap', () => {
@@ -190,11 +245,11 @@ function testLocks(): void {
 
 function testDoctorAndLog(): void {
   test('doctor of either release finds no member that it cannot ask', () => {
-    for (const text of steps.flatMap(({ doctors }) => doctors))
-      expect(text).not.toMatch(/earlier release|are unknown/)
+    for (const { doctor } of steps.flatMap(({ answers }) => answers))
+      expect(doctor).not.toMatch(/earlier release runs on (?!shop-2-0, so)|are unknown/)
   })
 
-  test('each run that threw is logged once, and no line reports another error or a loss', () => {
+  test('each run that threw is logged once, and no line reports another error or a lost run', () => {
     expect(lives.flatMap(({ failures }) => failures)).toEqual([
       'E_BEFORE_UPGRADE',
       'E_BEFORE_ROLLBACK',
@@ -202,7 +257,12 @@ function testDoctorAndLog(): void {
     // A slow machine causes warnings of several other kinds.
     const lines = lives
       .flatMap(({ log }) => log)
-      .filter((line) => /: error: |: warn: .*(earlier release|invalid|unfinished|lost)/.test(line))
+      .filter((line) =>
+        /: error: |: warn: .*(earlier release|invalid|unfinished|cut off|more than once)/.test(
+          line,
+        ),
+      )
+      .filter((line) => !MISTAKES_FULL_TAGS.test(line))
     const thrown = expect.stringContaining('error: a scheduled job has thrown (job: invoices')
     expect(lines).toEqual([thrown, thrown])
   })
@@ -218,32 +278,31 @@ describeWith('prometheus', 'apt-get install prometheus', 'an upgrade and its rol
     const targets = PLACES.map((place) => `${deployment.hostOf(place)}:3000`)
     for (const [index, dist] of [TODAY, LAST].entries()) {
       const [host, rules] = [loopback(FAMILY, 100 + index), `${dist}/../deploy/prometheus`]
-      servers.push(new Prometheus(path, { host, rules, targets, missedSeconds: 30 }))
+      servers.push(new Prometheus(path, { host, rules, targets, missedSeconds: 120 }))
     }
     for (const server of servers) await server.ready()
-    await replaceAll(TODAY, 'E_BEFORE_UPGRADE')
-    await replaceAll(LAST, 'E_BEFORE_ROLLBACK')
+    await replaceAll(PLACES, TODAY, 'E_BEFORE_UPGRADE')
+    await replaceAll(PLACES.toReversed(), LAST, 'E_BEFORE_ROLLBACK')
     await deployment.askAll('stopServing')
     for (const place of PLACES) lives.push(await deployment.end(place, 'stay'))
   })
 
   afterAll(() => Promise.all([deployment.kill(), ...servers.map(({ program }) => program.stop())]))
 
-  test('the alerts of both releases fire only for the runs that threw', async () => {
+  test('the alerts of both releases fire only for the runs that threw, and for the leases that the rollback ends', async () => {
     const places = lives.flatMap(({ failures, place }) => (failures.length > 0 ? place : []))
     const failing = new Set(places.map((place) => `${deployment.hostOf(place)}:3000`))
     for (const server of servers) {
-      expect(await server.alerts('firing')).toEqual(['JobFailed'])
+      expect(await server.alerts('firing')).toEqual(['JobFailed', 'LeaseLost'])
       const alerts = await server.query('count_over_time(ALERTS{alertname="HearsayJobFailed"}[1h])')
       expect(new Set(alerts.map(({ instance }) => instance))).toEqual(failing)
-      expect(MAY_BE_PENDING).toEqual(expect.arrayContaining([...(await server.alerts('pending'))]))
+      expect([...MAY_BE_PENDING, ...OF_THE_WAIT]).toEqual(
+        expect.arrayContaining([...(await server.alerts('pending'))]),
+      )
     }
   })
 
-  test('no call fails', () => {
-    expect(lives.flatMap(({ errors }) => errors)).toEqual([])
-  })
-
+  testWait()
   testJobs()
   testLocks()
   testDoctorAndLog()

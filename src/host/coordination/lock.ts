@@ -176,7 +176,7 @@ export class Locks implements LockReads {
     const leases = this.#leases
     leases.checkRoom(call, this.#queuedCalls)
     const queue = this.#queueByName.get(call.name) ?? { calls: new Set() }
-    const wait = new CallWait(leases.host.clock, call, queue)
+    const wait = new CallWait(leases, call, queue)
     const queued: QueuedCall = { sinceMs: wait.sinceMs, onFirst: undefined }
     this.#queueByName.set(call.name, queue)
     queue.calls.add(queued)

@@ -193,7 +193,7 @@ export class Council {
     if (isSeat) this.#ranking = undefined
     if (isSeat && this.term) attendance.checkQuorum(this.term, false)
     if (isSeat || this.obstacle !== undefined) envoy.failures = 0
-    if (this.isSeat && attendance.isUnchecked(name)) this.inform(name)
+    if ((this.isSeat || this.#host.roster.isFew) && attendance.isUnchecked(name)) this.inform(name)
     this.#followOutdated()
     if (change === 'failed' && isSeat) this.#fence.check()
     this.#reviewer.memberChanged()

@@ -11,7 +11,7 @@ const REMOVED_MAX = 20
 export function obstacleText(obstacle: Obstacle): string {
   switch (obstacle.kind) {
     case 'outdated':
-      return `${shown(obstacle.names)} runs release 0.10.0, which votes by another rule; locks and jobs wait until all members run 0.11.0, so complete the upgrade`
+      return `${shown(obstacle.names)} runs release 0.10.0, which votes by another rule; no lock or job is granted here until all members run 0.11.0, so complete the upgrade`
     case 'absent':
       return `${shown(obstacle.names)} (at ${shown(obstacle.addresses)}) fell silent, and may be granting keys behind a partition; check the network. ${absentAdvice(obstacle)}`
     case 'unheard':

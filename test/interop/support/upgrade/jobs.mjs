@@ -1,6 +1,7 @@
 // A workload of application.mjs: locks, a singleton, and three scheduled jobs. One of these fails on demand,
 // and one skips ticks. It also serves what operators watch: a page of metrics, and the API for `hearsay doctor`.
 
+import { once } from 'node:events'
 import { readFileSync, rmSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { createRequire } from 'node:module'
@@ -10,6 +11,8 @@ const { Cron } = createRequire(new URL('../../../adapters/', import.meta.url))('
 
 const IMPORT_MS = 5000
 const MAJORITY = { quorum: 'majority' }
+/** Calls wait while both releases run, and a process must be able to end its loops meanwhile. */
+const SHORT = { timeoutMs: 3000 }
 /** All processes of a machine share this clock. */
 const nowMs = () => Number(process.hrtime.bigint() / 1000n) / 1000
 
@@ -38,9 +41,9 @@ export async function start(terms) {
   createServer((await load('agent/health')).metrics(node)).listen(3000, host)
   await node.state.ready({ required: true, timeoutMs: 100_000 })
   const journal = { ticks: [], runs: [], failures: [] }
-  Object.assign(journal, { holds: [], majorityHolds: [], leads: [], imports: [] })
+  Object.assign(journal, { holds: [], majorityHolds: [], leads: [], imports: [], desks: [] })
   const crons = []
-  let handle
+  const stopped = new AbortController()
 
   function eachPeriod(job, onError = noteError) {
     const options = { startAt: new Date(startMs), interval: periodMs / 1000, catch: onError }
@@ -60,7 +63,8 @@ export async function start(terms) {
     eachPeriod(runOnce(node, 'import', importAll, { noOverlap: true }))
   }
 
-  const hold = (key, list, options) => node.lock(key, () => work(list, () => sleep(20)), options)
+  const hold = (key, list, options) =>
+    node.lock(key, () => work(list, () => sleep(20)), { ...SHORT, ...options })
   const lead = ({ signal }) =>
     work(journal.leads, () => new Promise((end) => signal.addEventListener('abort', end)))
 
@@ -72,22 +76,25 @@ export async function start(terms) {
       node.singleton('leader', lead)
     },
     isAtWork: () => [journal.ticks, journal.holds, journal.majorityHolds].every((one) => one[1]),
-    runEach: async (keys) => {
-      const ran = []
-      const run = (key, at) => node.once(key, () => ran.push(key), at % 2 ? MAJORITY : {})
-      await Promise.all(keys.map(run))
-      return ran
+    runEach: (keys) => {
+      const run = (key, at) => node.once(key, () => {}, { ...SHORT, ...(at % 2 ? MAJORITY : {}) })
+      return Promise.all(keys.map((key, at) => run(key, at).then(({ ran }) => ran, String)))
     },
-    acquire: async () => {
-      handle = await node.acquire('desk')
+    tryLock: () => hold('stock', journal.holds).then(() => 'granted', String),
+    // The lock is held until its signal aborts, or until the process stops serving.
+    holdDesk: async () => {
+      const { signal, release } = await node.acquire('desk', SHORT)
+      const ended = AbortSignal.any([signal, stopped.signal])
+      void work(journal.desks, () => once(ended, 'abort'))
+        .then(release)
+        .catch(noteError)
     },
-    release: async () => void (await handle.release()),
-    holder: () => node.holder('desk'),
     history: (job) => jobHistory(node, job),
     url: () => url,
   }
   const stop = () => {
     for (const cron of crons) cron.stop()
+    stopped.abort()
   }
   return { nodes: [node], journal, calls, stop }
 }

@@ -38,6 +38,11 @@ export interface Delay {
   readonly calls?: ReadonlySet<unknown>
 }
 
+interface WaitParts {
+  readonly host: { readonly clock: Clock }
+  readonly council: { readonly problem: string | undefined }
+}
+
 interface Step {
   readonly waiting?: Limits
   readonly group?: WaitGroup
@@ -53,13 +58,15 @@ export class CallWait {
   /** This call has waited behind others of this process, and a call for its lock has timed out lately (deputy.ts). */
   hasBacklog = false
   readonly #clock: Clock
+  readonly #council: WaitParts['council']
   readonly #delay: Delay
 
-  constructor(clock: Clock, call: Call, delay: Delay = {}) {
+  constructor({ host: { clock }, council }: WaitParts, call: Call, delay: Delay = {}) {
     this.call = call
     this.sinceMs = clock.now()
     this.rest = remaining(clock, call)
     this.#clock = clock
+    this.#council = council
     this.#delay = delay
   }
 
@@ -110,6 +117,9 @@ export class CallWait {
   }
 
   get #cause(): DelayCause {
+    // A call in a line has no vote of its own that would show this.
+    const { problem } = this.#council
+    if (problem !== undefined) return { reason: 'silent', text: problem }
     const { askedMs = Number.POSITIVE_INFINITY, cause = UNANSWERED } = this.#delay
     const nowMs = this.#clock.now()
     const shareMs = Math.min(SILENT_MS_MAX, SILENT_SHARE * (nowMs - this.sinceMs))

@@ -30,7 +30,7 @@ import type { Runs } from '../protocol/runs.ts'
 import { VoterClient } from '../protocol/voter-client.ts'
 import type { Lifeline } from '../trustees/lifeline.ts'
 import type { Voter } from '../voter/voter.ts'
-import { Attempt, type AttemptOptions, type AttemptParts } from './attempt.ts'
+import { Attempt, type AttemptOptions, type AttemptParts, mayRunElsewhere } from './attempt.ts'
 import { type Call, titleOf } from './call.ts'
 import { CallWait } from './call-wait.ts'
 import { HeldLeases, type LeaveLimits, leaving } from './held-leases.ts'
@@ -140,7 +140,7 @@ export class Leases implements AttemptParts {
 
   async #vote<T>(call: Call, ttlMs: Millis, vote: (wait: CallWait) => Promise<T>): Promise<T> {
     this.#checkBudget(call)
-    const wait = new CallWait(this.host.clock, call)
+    const wait = new CallWait(this, call)
     try {
       return await this.#votes.run(wait, decideMs(call, ttlMs), this.awaitJoin(wait), () =>
         vote(wait),
@@ -185,7 +185,7 @@ export class Leases implements AttemptParts {
   }
 
   /** Waits for the lease, or until another run has finished. */
-  async awaitEnd(call: Call, wait = new CallWait(this.host.clock, call)): Promise<Lease | Claim> {
+  async awaitEnd(call: Call, wait = new CallWait(this, call)): Promise<Lease | Claim> {
     if (call.kind === 'once') this.checkRoom(call)
     this.#waitingCalls++
     this.budget.add(COST_BYTES.keyCall)
@@ -232,6 +232,7 @@ export class Leases implements AttemptParts {
       const taken = await this.#attempt(wait, delay ? 'turn' : 'arriving', DECIDE_MS_MIN)
       if (taken instanceof Lease) return taken
       if (taken.kind === 'lost' && taken.claim && isFinished(taken.claim)) return taken.claim
+      if (taken.kind !== 'lost' && mayRunElsewhere(call, this.council)) throw errorOf(call, taken)
       // The next turn may come at once, before the timer of its wait.
       const { timeoutMs, wholeMs } = wait.rest()
       if (delay !== undefined && timeoutMs === 0) throw timedOut(call, delayOf(taken), wholeMs)
