@@ -1,7 +1,7 @@
 // What must hold in each world of the model, and at each grant. A function returns the text of a fault, or undefined.
 
 import type { Term } from '../../src/host/coordination/council/term.ts'
-import type { Claim } from '../../src/host/coordination/leases/protocol/claims.ts'
+import { type Claim, isFinished } from '../../src/host/coordination/leases/protocol/claims.ts'
 import { type Member, termText } from './member.ts'
 import { among, type Model, setOf, type World } from './world.ts'
 
@@ -27,7 +27,9 @@ function missingClaim(model: Model, world: World): string | undefined {
   for (const { isRemembered, stage, won, wonIn } of world.runs) {
     if (!isRemembered || (stage !== 'holding' && stage !== 'finished')) continue
     const { run, untilMs } = won as Claim
-    const covers = (claim: Claim) => claim.run === run && claim.untilMs >= untilMs
+    // The finished key of another run may replace a claim, and keeps the key taken as well.
+    const isKept = (claim: Claim) => isFinished(claim) || (stage === 'holding' && claim.run === run)
+    const covers = (claim: Claim) => isKept(claim) && claim.untilMs >= untilMs
     const lacks = (one: Member | undefined) => one !== undefined && !one.claims.some(covers)
     const term = world.chosen.find(
       (one) =>
