@@ -30,6 +30,7 @@ describe.each([true, false])('with a known term (%s), a roll call', (hasTerm) =>
     expect(judge({ hasTerm, absent: twice })).toEqual({
       kind: 'absent',
       names: ['a'],
+      addresses: ['a:1', 'a:2'],
       isComplete: true,
     })
     expect(judge({ hasTerm, absent, seeds: fixed(2) })).toMatchObject({ isComplete: false })
