@@ -68,8 +68,8 @@ const rows: readonly Row[] = [
     defect: 'counts the vote of a seat that has promised a later term',
     aim: 'duplicates',
     file: 'council/council.ts',
-    find: ' && !this.#acceptor.isChanging && ',
-    replace: ' && ',
+    find: '!this.#acceptor.isChanging &&\n',
+    replace: '',
   },
   {
     name: 'claims-stay-behind',

@@ -4,7 +4,7 @@
 import type { ClaimOptions } from 'hearsay'
 import { isRefusing } from '../outages.ts'
 import { NEVER, type Run, votes, type World } from '../world.ts'
-import { REFILL_MS, stopsIn, wasEmpty } from './conditions.ts'
+import { RECORD_MS, REFILL_MS, stopsIn, wasEmpty } from './conditions.ts'
 import { hasEvidence } from './detection.ts'
 
 export type Quorum = ClaimOptions['quorum']
@@ -121,7 +121,7 @@ function isCountSafe(world: World, quorum: Quorum, fromMs: number, toMs: number)
 
 /**
  * Whether all seats that knew a finished key may have ended before it was copied. In a healthy network each seat knows
- * it. In an outage only a quorum does, and a seat that leaves may reach no other.
+ * it. At first, and in an outage, only a quorum does, and a seat that leaves may reach no other.
  */
 function mayForget(world: World, fromMs: number, toMs: number): boolean {
   const stops = stopsIn(world, fromMs - REFILL_MS, toMs).filter(votes)
@@ -135,6 +135,7 @@ function mayForget(world: World, fromMs: number, toMs: number): boolean {
       (run) => votes(run) && (run.isKilled || outage !== undefined),
     )
     const seats = seatsMinAt(world, Math.min(stopMs, ...lost.map((run) => run.stopMs)))
-    return lost.length >= Math.max(1, outage === undefined ? seats : seats / 2)
+    const isCopied = outage === undefined && stopMs > fromMs + RECORD_MS
+    return lost.length >= Math.max(1, isCopied ? seats : seats / 2)
   })
 }

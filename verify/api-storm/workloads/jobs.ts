@@ -163,6 +163,9 @@ function mayBeUnrevoked(world: World, call: Call<unknown>, refusedMs: number): b
   let toldMs = settledMs + RECORD_MS + world.slackMs
   for (const { fromMs, overMs } of world.outages)
     if (fromMs <= toldMs) toldMs = Math.max(toldMs, overMs + RECORD_MS)
+  // It tells only its own council.
+  const hasSplit = world.splits.allWithin(atMs, toldMs).length > 0
+  if (hasSplit && world.plan.splitBrain === 'allow') return true
   const isCut = !isConnected(world, atMs, toldMs) || !hasCouncil(world, atMs, toldMs)
   return isCut && (refusedMs <= toldMs || run.stopMs <= toldMs || !hasCouncil(world, atMs, toldMs))
 }
