@@ -104,8 +104,8 @@ const rows: readonly Row[] = [
     defect: 'confirms the end of a job without asking the seats',
     aim: 'duplicates',
     file: 'leases/caller/run.ts',
-    find: 'return reports.send(claim)',
-    replace: 'return Promise.resolve(true)',
+    find: 'return reports.send(claim, ',
+    replace: 'return Promise.resolve(true, ',
   },
   {
     name: 'minimum-is-ignored',
