@@ -2,6 +2,9 @@
 
 import { expect, test } from 'vitest'
 import { surveyOf } from '../../src/agent/activity/survey.ts'
+import type { CommandContext } from '../../src/agent/command.ts'
+import { remove } from '../../src/agent/commands/remove.ts'
+import { CommandError, exits } from '../../src/agent/contract.ts'
 import { checkCouncil } from '../../src/agent/doctor/council-check.ts'
 import { isHealthy } from '../../src/agent/doctor/findings.ts'
 import { removeEverywhere } from '../../src/agent/http/remove-everywhere.ts'
@@ -157,4 +160,27 @@ test('doctor warns if only some members allow a split brain', async () => {
     severity: 'warning',
     message: "only some members have splitBrain: 'allow': n3",
   })
+})
+
+test.each([
+  ['never had', [], 'absent, and the council waits for it'],
+  [
+    'shows alive',
+    [{ status: 'alive' }],
+    'alive, but the council waits for its process at an earlier address',
+  ],
+])('the command remove accepts a missed seat that the table %s', async (_, members, status) => {
+  const obstacle = { cause: 'absent', names: ['n1'] }
+  const answers: Readonly<Record<string, unknown>> = {
+    members: { members },
+    stateStats: { waitingFor: [] },
+    activity: { members: [{ council: { obstacle } }] },
+  }
+  const ask = async (route: string) =>
+    answers[route] ?? Promise.reject(new CommandError(exits.unknown, 'no such member'))
+  const lines: string[] = []
+  const print = { answer: ({ text }: { text: () => void }) => text(), line: lines.push.bind(lines) }
+  const context = { print, flags: { dryRun: true }, arguments: ['n1'], agent: () => ({ ask }) }
+  await remove(context as unknown as CommandContext)
+  expect(lines).toEqual([`would remove n1, which is ${status}`])
 })

@@ -27,6 +27,9 @@ const FULL_TAGS = { k: 'x'.repeat(500) }
 const REASON = /runs? release 0\.10\.0/
 /** Release 0.10.0 takes a member with such tags for one of a far earlier release, in its log and in `doctor`. */
 const MISTAKES_FULL_TAGS = /runs an earlier release.*\(member: shop-2-0\)/
+/** A rolled back member cannot see the end of a key that the council granted, and may report that run as lost. */
+const MISSES_AN_END =
+  /cut off on another member; run it by hand, or set takeOver to have it repeated/
 /** From the leave of the last old member to a lock at each of the others. */
 const RESUMED_MS = 10_000
 /** A slow machine can begin these, and a replacement shows as a split between two scrapes. Each needs five minutes to fire. */
@@ -82,6 +85,10 @@ const steps: Step[] = []
 const servers: Prometheus[] = []
 let resumedMs = Number.NaN
 
+const missedEnds = () =>
+  lives
+    .slice(2 * PLACES.length)
+    .flatMap(({ log }) => log.filter((line) => MISSES_AN_END.test(line)))
 const periodOf = (ms: number) => Math.floor((ms + EARLY_MS - START_MS) / PERIOD_MS)
 const historyAt = (place: number, job: string) =>
   deployment.at(place).ask<JobHistory>('history', job)
@@ -262,7 +269,7 @@ function testDoctorAndLog(): void {
           line,
         ),
       )
-      .filter((line) => !MISTAKES_FULL_TAGS.test(line))
+      .filter((line) => !MISTAKES_FULL_TAGS.test(line) && !missedEnds().includes(line))
     const thrown = expect.stringContaining('error: a scheduled job has thrown (job: invoices')
     expect(lines).toEqual([thrown, thrown])
   })
@@ -293,7 +300,9 @@ describeWith('prometheus', 'apt-get install prometheus', 'an upgrade and its rol
     const places = lives.flatMap(({ failures, place }) => (failures.length > 0 ? place : []))
     const failing = new Set(places.map((place) => `${deployment.hostOf(place)}:3000`))
     for (const server of servers) {
-      expect(await server.alerts('firing')).toEqual(['JobFailed', 'LeaseLost'])
+      const firing = await server.alerts('firing')
+      const isExplained = (alert: string) => alert === 'JobLost' && missedEnds().length > 0
+      expect(firing.filter((alert) => !isExplained(alert))).toEqual(['JobFailed', 'LeaseLost'])
       const alerts = await server.query('count_over_time(ALERTS{alertname="HearsayJobFailed"}[1h])')
       expect(new Set(alerts.map(({ instance }) => instance))).toEqual(failing)
       expect([...MAY_BE_PENDING, ...OF_THE_WAIT]).toEqual(

@@ -207,6 +207,8 @@ export class Coordination implements Part {
 
   get #hasUnplacedKeys(): boolean {
     const { council, host, reports } = this.leases
+    // Beside a member of 0.10.0, no seat takes the end of a job.
+    if (council.cause?.kind === 'outdated') return false
     return !council.isIdle || (reports.open > 0 && host.roster.hasOthers)
   }
 

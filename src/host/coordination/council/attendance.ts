@@ -28,8 +28,6 @@ interface Presence {
   readonly runId: number | undefined
   readonly address: string
   bornMs: Millis
-  /** Undefined while its meta is too full to show its release, and it has not been asked. */
-  hasCouncil: boolean | undefined
 }
 
 /** Begins with the run id that the process announces, so the member table shows which process has ended. */
@@ -43,6 +41,9 @@ const runOf = (runId: number | undefined) =>
 export class Attendance {
   /** The living members of a release without the council. */
   readonly outdated = new Set<string>()
+  /** The living members whose meta is too full to show their release, and that have not answered yet. */
+  readonly unchecked = new Set<string>()
+  readonly #selfName: string
   readonly #clock: Clock
   readonly #roster: Roster
   readonly #processId: string
@@ -57,7 +58,8 @@ export class Attendance {
   /** A quorum of the term was in contact with this node at this time. */
   #contactMs = Number.NEGATIVE_INFINITY
 
-  constructor({ clock, roster, processId }: TableHost) {
+  constructor({ clock, roster, processId, selfName }: TableHost) {
+    this.#selfName = selfName
     this.#processId = processId
     this.#clock = clock
     this.#roster = roster
@@ -79,21 +81,24 @@ export class Attendance {
   }
 
   #notePresence({ name, runId, address, version }: MemberView): void {
-    const hasCouncil = version === SHORT_VERSION ? undefined : version > OUTDATED_VERSION
-    const presence = { runId, address: String(address), bornMs: this.#clock.now(), hasCouncil }
+    const presence = { runId, address: String(address), bornMs: this.#clock.now() }
     this.#presenceByName.set(name, presence)
     this.#silentByAddress.delete(presence.address)
     this.#endedMsByAddress.delete(presence.address)
     // The member may have refuted a verdict.
     this.#endByRun.delete(`${runOf(runId)} ${name}`)
     this.#endByRun.delete(` ${name}`)
-    if (hasCouncil === false) this.outdated.add(name)
-    else this.outdated.delete(name)
+    this.outdated.delete(name)
+    this.unchecked.delete(name)
+    if (version > OUTDATED_VERSION || name === this.#selfName) return
+    if (version === SHORT_VERSION) this.unchecked.add(name)
+    else this.outdated.add(name)
   }
 
   #noteAbsence({ name, runId, status, hasCrashed, isLeaf }: MemberView, address: string): void {
     const nowMs = this.#clock.now()
     this.#presenceByName.delete(name)
+    this.unchecked.delete(name)
     this.outdated.delete(name)
     if (status === 'left' || hasCrashed) {
       this.#noteEnd(name, runId, status === 'left' ? 'left' : 'exited')
@@ -131,15 +136,9 @@ export class Attendance {
   noteAnswer(name: string, ageMs: Millis | undefined): void {
     const presence = this.#presenceByName.get(name)
     if (presence === undefined) return
-    presence.hasCouncil = ageMs !== undefined
+    this.unchecked.delete(name)
     if (ageMs === undefined) this.outdated.add(name)
     else presence.bornMs = Math.min(presence.bornMs, this.#clock.now() - ageMs)
-  }
-
-  /** Whether only a question shows the release of this member. */
-  isUnchecked(name: string): boolean {
-    const presence = this.#presenceByName.get(name)
-    return presence !== undefined && presence.hasCouncil === undefined
   }
 
   /** Whether a living member could take a seat. */

@@ -18,6 +18,7 @@ import {
   readQuestion,
 } from './messages.ts'
 import { obstacleText } from './obstacle-text.ts'
+import { ReleaseCheck } from './release-check.ts'
 import { type ReviewParts, registrarsOf } from './review.ts'
 import { Reviewer } from './reviewer.ts'
 import type { Obstacle } from './roll-call-rule.ts'
@@ -39,6 +40,7 @@ export class Council {
   readonly #host: TableHost
   readonly #acceptor = new Acceptor()
   readonly #fence: Fence
+  readonly #releaseCheck: ReleaseCheck
   readonly #reviewer: Reviewer
   readonly #listeners: (() => void)[] = []
   readonly #startMs: Millis
@@ -66,6 +68,12 @@ export class Council {
       spread: () => this.#spread(),
       onChosen: (term, polled) => this.#announce(term, polled),
       onReviewed: () => this.#followOutdated(),
+    })
+    const ask = (name: string) => envoy.ask(name, { op: 'poll' }).then(() => this.#followOutdated())
+    this.#releaseCheck = new ReleaseCheck({
+      clock: host.clock,
+      unchecked: attendance.unchecked,
+      ask,
     })
     host.onRequest(COUNCIL_REQUEST, ({ text }) => {
       const question = readQuestion(text)
@@ -100,6 +108,7 @@ export class Council {
       this.#ownSeat !== undefined &&
       !this.#acceptor.isChanging &&
       !this.#fence.isUp &&
+      this.#parts.attendance.unchecked.size === 0 &&
       !this.isBarred
     )
   }
@@ -193,7 +202,7 @@ export class Council {
     if (isSeat) this.#ranking = undefined
     if (isSeat && this.term) attendance.checkQuorum(this.term, false)
     if (isSeat || this.obstacle !== undefined) envoy.failures = 0
-    if ((this.isSeat || this.#host.roster.isFew) && attendance.isUnchecked(name)) this.inform(name)
+    if (this.isSeat || this.#host.roster.isFew) this.#releaseCheck.run()
     this.#followOutdated()
     if (change === 'failed' && isSeat) this.#fence.check()
     this.#reviewer.memberChanged()
@@ -222,6 +231,7 @@ export class Council {
   close(): void {
     this.#reviewer.close()
     this.#fence.close()
+    this.#releaseCheck.close()
   }
 
   // ---- answers ----------------------------------------------------------------------------
@@ -273,6 +283,7 @@ export class Council {
     this.#ownSeat = term.seats.find(({ process }) => process === this.#host.processId)
     this.#ranking = undefined
     this.#informed.clear()
+    if (this.isSeat) this.#releaseCheck.run()
     attendance.checkQuorum(term, true)
     if (this.#reviewer.state !== 'closed')
       this.#fence.follow(this.#ownSeat, term.origin !== before?.origin)
