@@ -115,7 +115,9 @@ export class Coordination implements Part {
     this.#trustee = new Trustee({
       config,
       host: this.tables.host,
-      leases,
+      client: leases.client,
+      council: leases.council,
+      report: (claim, isWanted) => void leases.reports.send(claim, isWanted),
       isConnected: (name) => Number.isFinite(parts.links.silentMs(name)),
       isLeaving: () => leases.pauses.ended !== undefined,
       onRecords: (records) => histories.receiveDeparted(records),

@@ -187,14 +187,20 @@ export class VirtualNodes {
     if (error !== undefined) this.#parts.time.fail(error)
   }
 
-  #delist({ address, options }: NodeEntry): void {
+  /** Whether the name of the service has the address of this node. */
+  isListed({ options }: NodeEntry): boolean {
+    return options.outboundOnly !== true
+  }
+
+  #delist(entry: NodeEntry): void {
     const { nowMs } = this.#parts.time
     this.#cached = this.#cached.filter(({ untilMs }) => untilMs > nowMs)
-    if (options.outboundOnly !== true) this.#cached.push({ address, untilMs: nowMs + CACHE_MS })
+    if (this.isListed(entry))
+      this.#cached.push({ address: entry.address, untilMs: nowMs + CACHE_MS })
   }
 
   #list(): Resolved {
-    const running = this.running().filter(({ options }) => options.outboundOnly !== true)
+    const running = this.running().filter((entry) => this.isListed(entry))
     const cached = this.#cached.filter(({ untilMs }) => untilMs > this.#parts.time.nowMs)
     return {
       targets: [...running, ...cached].map(({ address }) => ({ seed: SERVICE, address })),

@@ -80,7 +80,8 @@ test('1000 waiting members form one tree, with at most 40 at one parent', () => 
   const nearest = (_: string, count: number) => ranked.slice(0, count)
   const roster = { names, nearest, leaves: new Set() }
   const parents = ranked.map(
-    (selfName) => parentsOf({ roster, selfName } as unknown as TableHost, '')[0],
+    (selfName) =>
+      parentsOf({ roster, selfName } as unknown as TableHost, ranked.slice(0, 5), '')[0],
   )
   expect(parents.lastIndexOf(undefined)).toBe(0)
   expect(parents.every((parent = '', rank) => ranked.indexOf(parent) < rank)).toBe(true)

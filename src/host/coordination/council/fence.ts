@@ -21,7 +21,7 @@ export interface FenceParts {
 export class Fence {
   /** The seeds have dropped this seat, or give no answer. */
   isDropped = false
-  /** The last look-up has listed only members, so a roll call can end the fence. */
+  /** The last look-up has listed this seat, or only members. So a roll call may end the fence. */
   mayEnd = false
   readonly #parts: FenceParts
   readonly #alarm: Alarm
@@ -29,6 +29,8 @@ export class Fence {
   #seat: Seat | undefined
   #hasPaused = false
   #isLookingUp = false
+  /** Whether the seeds list a process that is no member; undefined before the first look-up of a term. */
+  #hasStrangers: boolean | undefined
   /** By the wall clock, since the monotonic one may stop while a machine is suspended. */
   #awakeMs: Millis = 0
   #missingSinceMs: Millis | undefined
@@ -50,20 +52,21 @@ export class Fence {
       this.#awakeMs = this.#wallMs()
     }
     this.#seat = seat?.listedBy === undefined ? undefined : seat
+    // A newcomer has not seen the members fail that were cut off before it began.
+    this.#hasStrangers ||= undefined
     this.check()
   }
 
   /** Call it when a member has failed. */
   check(): void {
-    const { attendance, host } = this.#parts
+    const { attendance, host, listing } = this.#parts
     if (this.#seat === undefined) return this.#alarm.clear()
-    const isNeeded = this.isUp || attendance.silent.length > 0
+    const isNeeded = this.isUp || this.#hasStrangers === true || attendance.silent.length > 0
     this.#awakeMs = this.#wallMs()
     this.#alarm.set(host.clock.now() + LOOK_UP_MS)
     this.#missingSinceMs = isNeeded ? (this.#missingSinceMs ?? host.clock.now()) : undefined
-    if (this.#missingSinceMs === undefined) return
-    this.isDropped ||= this.#parts.listing.isBlind(this.#missingSinceMs)
-    if (!this.#isLookingUp) void this.#lookUp()
+    this.isDropped ||= this.#missingSinceMs !== undefined && listing.isBlind(this.#missingSinceMs)
+    if ((isNeeded || this.#hasStrangers === undefined) && !this.#isLookingUp) void this.#lookUp()
   }
 
   close(): void {
@@ -93,7 +96,8 @@ export class Fence {
     const isStranger = (address: string) =>
       !members.has(address) && !attendance.hasEndedAt(address, Number.NEGATIVE_INFINITY)
     const hasStrangers = [...targetByAddress.keys()].some(isStranger)
-    this.mayEnd = !hasStrangers
+    this.#hasStrangers = hasStrangers
+    this.mayEnd = !hasStrangers || targetByAddress.has(own.address)
     if (!targetByAddress.has(own.address)) this.isDropped ||= hasStrangers
     else if (!this.isUp)
       for (const silent of attendance.silent)

@@ -148,8 +148,10 @@ class Ballot implements Counter {
     if (this.#parts.council.term !== this.#term) this.#end({ kind: 'again' })
     else if (this.#isWon()) {
       const lacksFirst = this.#stateByMember.get(this.#members[0] ?? '') === 'asked'
+      // Of a pair, the first seat is a quorum alone. An end that only it has would be lost with it.
+      const lacksPrompt = isFinished(this.#round.request.put) ? isWaiting : lacksFirst
       const lacksAny = isWaiting || states.includes('late')
-      if (!(this.#round.awaitsAll ? lacksAny : lacksFirst)) this.#end({ kind: 'won' })
+      if (!(this.#round.awaitsAll ? lacksAny : lacksPrompt)) this.#end({ kind: 'won' })
     } else if (states.length < this.#members.length) {
       const isOneByOne = this.#round.isOrdered && this.#kept === 0
       if (!isOneByOne || !isWaiting)

@@ -1,5 +1,5 @@
 // Brings the end of a job to a quorum of the seats, and repeats that until one has confirmed it.
-// Without the report, the key would become free when the lease ends, and the job could run again.
+// Without the report, the key would become free when the lease ends, and the job could run again. Trustees renew with it too.
 
 import { backOffMs } from '../../../../core/base/back-off.ts'
 import { WaitGroup } from '../../../base/async/waiting.ts'

@@ -8,12 +8,11 @@
 import { isDepartedName } from '../../../../core/base/departed-name.ts'
 import type { Address, Config } from '../../../../core/index.ts'
 import type { Alarm } from '../../../base/clock.ts'
+import type { Council } from '../../council/council.ts'
 import { ExpiringRows } from '../../hand-over/expiring-rows.ts'
 import type { TableHost } from '../../hand-over/table.ts'
-import { ASK_MS } from '../../hand-over/times.ts'
-import { holdRound } from '../caller/ballot.ts'
-import type { Leases } from '../caller/leases.ts'
 import { CLAIMS_MAX, type Claim } from '../protocol/claims.ts'
+import type { VoterClient } from '../protocol/voter-client.ts'
 import { CANDIDATES_MAX, readReport, TRUSTEE_REQUEST, writeAnswer } from './trustee-messages.ts'
 
 const CONNECTED_REQUEST = 'hearsay:once-connected'
@@ -22,7 +21,10 @@ const RECONNECT_MS = 1900
 
 export interface TrusteeParts {
   readonly host: TableHost
-  readonly leases: Pick<Leases, 'client' | 'council' | 'host' | 'reports'>
+  readonly client: VoterClient
+  readonly council: Council
+  /** Brings a claim to a quorum, for as long as it is wanted. */
+  readonly report: (claim: Claim, isWanted?: () => boolean) => void
   readonly config: Config
   readonly isConnected: (name: string) => boolean
   readonly isLeaving: () => boolean
@@ -69,33 +71,19 @@ export class Trustee {
   }
 
   #put(claim: Claim, process: string): void {
-    const { host, leases } = this.#parts
+    const { client, host, report } = this.#parts
     if (claim.stage === 'done') {
       this.#runs.delete(claim.run)
-      void leases.reports.send(claim)
-    } else {
-      this.#runs.set(claim.run, { process, ...claim }, host.clock.now())
-      // A roll call collects this copy if all seats have ended.
-      leases.client.send(host.selfName, { put: claim })
-      void this.#renew(claim)
+      return report(claim)
     }
-  }
-
-  async #renew(claim: Claim): Promise<void> {
-    const round = {
-      request: { put: claim },
-      askMs: ASK_MS,
-      minimum: 0,
-      isOrdered: false,
-      recipients: new Set<string>(),
-    }
-    const { host, leases } = this.#parts
-    const isOpen = () => this.#runs.get(claim.run, host.clock.now())?.untilMs === claim.untilMs
-    while ((await holdRound(leases, round)).kind === 'again' && isOpen());
+    this.#runs.set(claim.run, { process, ...claim }, host.clock.now())
+    // A roll call collects this copy if all seats have ended.
+    client.send(host.selfName, { put: claim })
+    report(claim, () => this.#runs.get(claim.run, host.clock.now())?.untilMs === claim.untilMs)
   }
 
   #free({ key, run, token }: Claim): void {
-    const { client, council, host } = this.#parts.leases
+    const { client, council, host } = this.#parts
     this.#runs.delete(run)
     for (const member of new Set([...council.seatsFor(key), host.selfName]))
       client.send(member, { free: { key, run, token }, hasWon: true })
