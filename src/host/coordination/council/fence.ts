@@ -51,6 +51,7 @@ export class Fence {
       this.isDropped = this.#hasPaused = this.mayEnd = false
       this.#awakeMs = this.#wallMs()
     }
+    if (this.#seat === undefined) this.#hasStrangers = this.#missingSinceMs = undefined
     this.#seat = seat?.listedBy === undefined ? undefined : seat
     // A newcomer has not seen the members fail that were cut off before it began.
     this.#hasStrangers ||= undefined
