@@ -78,7 +78,14 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
     once: (cluster) => cluster.partition(['n3']),
   },
   'blocked TCP': {
-    fires: ['RequestsFail', 'MessagesFail', 'LinkStuck', 'NoQuorum', 'FaultLasts gap'],
+    fires: [
+      'RequestsFail',
+      'MessagesFail',
+      'LinkStuck',
+      'NoQuorum',
+      'CouncilBlocked',
+      'FaultLasts gap',
+    ],
     once: (cluster) => cluster.block('tcp', ['n3']),
   },
   'a process that stalls again and again': {

@@ -261,6 +261,7 @@ export const SCENES: Readonly<Record<Fault, Scene>> = {
 
   members: {
     finding: /^failed: n3$/,
+    alsoFires: ['CouncilBlocked'],
     begin({ cluster }) {
       cluster.partition(['n3'])
       return { end: () => cluster.heal() }
