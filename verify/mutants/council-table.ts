@@ -95,7 +95,7 @@ const rows: readonly Row[] = [
     defect: 'votes for a token below the last one of the key',
     aim: 'order',
     file: 'council/tokens.ts',
-    find: 'token <= Math.max(mark, this.#floor)',
+    find: 'token <= Math.max(before, this.#floor)',
     replace: 'false',
   },
   {

@@ -85,7 +85,7 @@ const rows: readonly Mutant[] = [
     patches: [
       {
         file: 'host/coordination/leases/voter/voter.ts',
-        find: 'if (wasHeld)',
+        find: 'if (before !== this.claimOf(key))',
         replace: 'if (false)',
       },
     ],

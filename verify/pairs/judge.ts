@@ -116,7 +116,10 @@ export class Judge {
   #checkSilence(key: Key, run: Call, next: Call | undefined): void {
     const { by, beganMs, endedMs, keepsTtl } = run
     if (!by.isLost || next === undefined || beganMs > by.exitMs || endedMs < by.exitMs) return
-    const freeMs = keepsTtl ? beganMs + HANDLE_TTL_MS : by.exitMs + this.#scene.leaseMs / 2
+    // A first seat of two is a quorum alone, so its last grants may be lost with it. The others then wait for a default lease.
+    const isKnown = !this.#lostInTie.includes(by) || beganMs + RECORD_MS < by.exitMs
+    const freeMs =
+      keepsTtl && isKnown ? beganMs + HANDLE_TTL_MS : by.exitMs + this.#scene.leaseMs / 2
     const what = `${by.id} is lost at ${timeOf(by.exitMs)}, and ${next.by.id} begins at ${timeOf(next.beganMs)}`
     this.#expect('early', key, next.beganMs >= freeMs, what)
   }
