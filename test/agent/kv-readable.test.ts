@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest'
 import { z } from 'zod'
-import { findRefusal } from '../../src/agent/http/unreadable.ts'
+import { askReaders } from '../../src/agent/http/unreadable.ts'
 import { codecs } from '../../src/index.ts'
 import { simCluster } from '../../src/testing/index.ts'
 import { FakeWorld } from './support/fake-world.ts'
@@ -54,16 +54,17 @@ describe('an agent beside the application', () => {
     await using cluster = await simCluster({ nodes: ['agent', 'web', 'paused', 'other'] })
     cluster.node('web').state.map('flags', { schema: z.object({ off: z.boolean() }) })
     cluster.freeze('paused', 60_000)
-    const refusalOf = (map: string, text: string) =>
-      cluster.complete(findRefusal(cluster.node('agent'), map, Buffer.from(text)))
-    expect(await refusalOf('flags', '{"off":"yes"}')).toEqual({
+    const verdictOf = (map: string, text: string) =>
+      cluster.complete(askReaders(cluster.node('agent'), map, Buffer.from(text)))
+    expect(await verdictOf('flags', '{"off":"yes"}')).toEqual({
+      kind: 'refused',
       member: 'web',
       problem: expect.stringContaining('value.off'),
     })
-    expect(await refusalOf('flags', '{"off":true}')).toBeUndefined()
-    expect(await refusalOf('unread', 'text')).toBeUndefined()
+    expect(await verdictOf('flags', '{"off":true}')).toEqual({ kind: 'readable' })
+    expect(await verdictOf('unread', 'text')).toEqual({ kind: 'unopened' })
     cluster.node('other').state.map('flags', { codec: codecs.text() })
-    expect(await refusalOf('flags', 'text')).toBeUndefined()
+    expect(await verdictOf('flags', 'text')).toEqual({ kind: 'readable' })
   })
 
   test.each(['[db]', 'false', '{"percent":5}'])(

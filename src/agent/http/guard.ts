@@ -9,7 +9,7 @@ import type { Scope } from './route.ts'
 
 /** The answer to a refused request. */
 export interface Refusal {
-  readonly status: 400 | 401 | 403 | 404 | 405 | 406 | 408 | 413 | 415 | 421 | 429 | 503
+  readonly status: 400 | 401 | 403 | 404 | 405 | 406 | 408 | 409 | 413 | 415 | 421 | 429 | 503
   readonly code: string
   readonly message: string
   /** The methods that the route has, for the `Allow` header. */

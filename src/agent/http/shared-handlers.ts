@@ -1,7 +1,14 @@
 // The handlers of the routes for shared values. Here the values of maps are bytes; programs that
 // give them types use a codec of their own.
 
-import type { SharedExtreme, SharedMap, Written } from '../../host/api/shared-kinds-api.ts'
+import { KEY_TTL_MS_MAX } from '../../core/base/limits.ts'
+import type {
+  MapMeta,
+  MapWriteOptions,
+  SharedExtreme,
+  SharedMap,
+  Written,
+} from '../../host/api/shared-kinds-api.ts'
 import { codecs } from '../../host/base/codecs.ts'
 import { mapReadersOf } from '../../host/state/map-readers.ts'
 import { singleKinds } from '../choices.ts'
@@ -12,10 +19,10 @@ import { catchUp, type Handlers, Refused } from './call.ts'
 import { refuse } from './guard.ts'
 import type { SharedRouteId } from './routes.ts'
 import type { ExplainQuery } from './shared-shapes.ts'
-import { entryOf, listedSharedKeyJson, sharedKeyJson } from './shared-views.ts'
+import { entryOf, hashOf, listedSharedKeyJson, sharedKeyJson } from './shared-views.ts'
 import { LIST_MAX } from './state-shapes.ts'
 import { windowOf } from './state-views.ts'
-import { findRefusal } from './unreadable.ts'
+import { askReaders } from './unreadable.ts'
 
 export const sharedHandlers: Handlers<SharedRouteId> = {
   sharedMaps: async ({ agent, query }) => {
@@ -55,15 +62,21 @@ export const sharedHandlers: Handlers<SharedRouteId> = {
     return sharedKeyJson(param, entry)
   },
 
-  setSharedKey: async ({ agent, param, key, query: { check, ...options }, body }) => {
-    if (check === true) await checkReadable(agent, param, body)
-    return writtenJson(param, key, await mapOf(agent, param).set(key, body, options))
+  setSharedKey: async ({ agent, param, key, query, body }) => {
+    const { check = 'false', replaces, ...options } = query
+    if (check !== 'false') await checkReadable(agent, param, body, check === 'required')
+    // No `await` may come between the comparison and the write.
+    const map = mapOf(agent, param)
+    checkUnchanged(map, key, replaces)
+    const kept = replaces === undefined ? {} : lifeOf(map.meta(key), agent.nowMs())
+    return writtenJson(param, key, await map.set(key, body, { ...kept, ...options }))
   },
 
-  deleteSharedKey: async ({ agent, param, key, query }) => {
+  deleteSharedKey: async ({ agent, param, key, query: { replaces, ...options } }) => {
     const map = mapOf(agent, param)
+    checkUnchanged(map, key, replaces)
     if (!map.has(key)) throw noSuchKey(key)
-    return writtenJson(param, key, await map.delete(key, query))
+    return writtenJson(param, key, await map.delete(key, options))
   },
 
   counter: async (call) => counterJson(await catchUp(call), call.param),
@@ -171,11 +184,39 @@ function mapOf({ node }: AgentSide, name: string): SharedMap<Uint8Array> {
   return node.state.map(name, { codec: codecs.bytes() })
 }
 
-async function checkReadable({ node }: AgentSide, map: string, value: Uint8Array): Promise<void> {
-  const refusal = await findRefusal(node, map, value)
-  if (refusal === undefined) return
-  const message = `the map ${JSON.stringify(map)} of ${refusal.member} cannot read this value: ${refusal.problem}`
-  throw new Refused(refuse(400, 'unreadable', message))
+async function checkReadable(
+  { node }: AgentSide,
+  map: string,
+  value: Uint8Array,
+  needsReader: boolean,
+): Promise<void> {
+  const verdict = await askReaders(node, map, value)
+  const name = JSON.stringify(map)
+  if (verdict.kind === 'refused') {
+    const message = `the map ${name} of ${verdict.member} cannot read this value: ${verdict.problem}`
+    throw new Refused(refuse(400, 'unreadable', message))
+  }
+  if (verdict.kind === 'unopened' && needsReader) {
+    const message = `no member that answered has opened the map ${name}; start one, or send check=true`
+    throw new Refused(refuse(409, 'unchecked', message))
+  }
+}
+
+/** Compares with this agent's copy, so it cannot see a write that is still on its way. */
+function checkUnchanged(map: SharedMap<Uint8Array>, key: string, hash: string | undefined): void {
+  if (hash === undefined) return
+  const value = map.get(key)
+  if (hash === (value === undefined ? 'none' : hashOf(value))) return
+  const message = `the key ${JSON.stringify(key)} has changed; read it again, and send its new hash`
+  throw new Refused(refuse(409, 'changed', message))
+}
+
+/** The options with which a write keeps the expiry and the lease of a key. */
+function lifeOf(meta: MapMeta | undefined, nowMs: number): MapWriteOptions {
+  if (meta === undefined) return {}
+  const { lease, expiresMs } = meta
+  if (expiresMs === undefined) return { lease }
+  return { lease, ttlMs: Math.min(KEY_TTL_MS_MAX, Math.max(1, Math.floor(expiresMs - nowMs))) }
 }
 
 function writtenJson(map: string, key: string, { acked, needed }: Written) {

@@ -8,6 +8,7 @@ import {
   elementsQuery,
   listQuery,
   namesQuery,
+  sharedDeleteQuery,
   sharedWriteQuery,
   syncQuery,
 } from './state-shapes.ts'
@@ -59,17 +60,17 @@ export const sharedRoutes = {
     query: sharedWriteQuery,
     body: 'value',
     answer: { kind: 'json', shape: shapes.sharedWritten },
-    errors: ['unreadable', ...WRITES],
+    errors: ['unreadable', 'unchecked', 'changed', ...WRITES],
   },
   deleteSharedKey: {
     method: 'DELETE',
     path: '/v1/state/maps/:map/:key',
     scope: 'write',
     does: 'Deletes a key of a shared map.',
-    query: acksQuery,
+    query: sharedDeleteQuery,
     body: undefined,
     answer: { kind: 'json', shape: shapes.sharedWritten },
-    errors: ['no-such-key', ...WRITES],
+    errors: ['no-such-key', 'changed', ...WRITES],
   },
   counter: {
     method: 'GET',

@@ -1,5 +1,6 @@
 // Converts the library's types for shared maps to JSON, without any decision.
 
+import { createHash } from 'node:crypto'
 import type { MapChange, MapEntry, SharedMap } from '../../host/api/shared-kinds-api.ts'
 import { apiVersion } from '../contract.ts'
 import { timestamp } from '../terminal/time.ts'
@@ -17,7 +18,13 @@ export function entryOf(map: SharedMap<Uint8Array>, key: string): Entry | undefi
 
 /** Converts a key with its value. */
 export function sharedKeyJson(map: string, entry: Entry): SharedKeyJson {
-  return { apiVersion, kind: 'SharedKey', map, key: entry.key, ...fieldsOf(entry) }
+  const { key, value } = entry
+  return { apiVersion, kind: 'SharedKey', map, key, ...fieldsOf(entry), hash: hashOf(value) }
+}
+
+/** Equal values have one hash, so a writer that only renews a key causes no conflict. */
+export function hashOf(value: Uint8Array): string {
+  return createHash('sha256').update(value).digest('hex')
 }
 
 /** Converts a key for a list, with only a preview of its value. */

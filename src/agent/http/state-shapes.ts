@@ -212,6 +212,20 @@ const life = {
 
 export const writeQuery = v.object({ ...life, ...acks })
 
+const replaces = (about: string) =>
+  v.optional(
+    v.pipe(
+      v.string(),
+      v.description(about),
+      v.regex(/^([0-9a-f]{64}|none)$/, 'the `hash` of a key, or none, expected'),
+    ),
+  )
+
+export const sharedDeleteQuery = v.object({
+  replaces: replaces('deletes only if the value at this agent has this `hash`'),
+  ...acks,
+})
+
 export const sharedWriteQuery = v.object({
   ...life,
   lease: v.optional(
@@ -223,12 +237,14 @@ export const sharedWriteQuery = v.object({
   ),
   check: v.optional(
     v.pipe(
-      v.picklist(['true', 'false'], 'true or false expected'),
-      v.transform((text) => text === 'true'),
+      v.picklist(['true', 'false', 'required'], 'true, false or required expected'),
       v.description(
-        'with `true` the agent refuses a value that the map of the application cannot read, here or at other members',
+        'with `true` the agent refuses a value that the map of the application cannot read, here or at other members; with `required` also if none of those that it asks has opened the map',
       ),
     ),
+  ),
+  replaces: replaces(
+    'an edit: writes only if the value at this agent has this `hash`, or with `none` if there is no value. The key keeps its expiry and lease unless you give them',
   ),
   ...acks,
 })

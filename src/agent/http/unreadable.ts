@@ -9,20 +9,25 @@ import { mapReadersOf, READABLE_REQUEST, type Readability } from '../../host/sta
 const ASKED_MAX = 16
 const ANSWER_WITHIN_MS = 1000
 
-/** A member whose map refuses the value; undefined if one accepts it, or if none has opened the map. */
-export async function findRefusal(
+export type ReadersVerdict =
+  | { readonly kind: 'readable' | 'unopened' }
+  | { readonly kind: 'refused'; readonly member: string; readonly problem: string }
+
+/** A value is readable if one member accepts it. */
+export async function askReaders(
   node: Node,
   map: string,
   value: Uint8Array,
-): Promise<{ readonly member: string; readonly problem: string } | undefined> {
+): Promise<ReadersVerdict> {
   const own = mapReadersOf(node.state).judge(map, value)
   const verdicts = own.isOpened
     ? [{ member: node.name, ...own }]
     : await Promise.all(othersOf(node).map((member) => ask(node, member, map, value)))
   const opened = verdicts.filter(({ isOpened }) => isOpened)
-  if (opened.some(({ problem }) => problem === undefined)) return undefined
+  if (opened.some(({ problem }) => problem === undefined)) return { kind: 'readable' }
   const [first] = opened
-  return first && { member: first.member, problem: String(first.problem) }
+  if (first === undefined) return { kind: 'unopened' }
+  return { kind: 'refused', member: first.member, problem: String(first.problem) }
 }
 
 function othersOf(node: Node): readonly string[] {

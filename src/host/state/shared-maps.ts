@@ -41,7 +41,7 @@ export interface MapCodec<In, T> extends Pick<Codec<In>, 'encode'>, Pick<Codec<T
 export interface CodedParts<In, T = In> extends SharedParts {
   readonly codec: MapCodec<In, T>
   /** Takes the error of the codec, for each value that it cannot read. */
-  readonly onUnreadable: (error: unknown) => void
+  readonly onUnreadable: (key: string, error: unknown) => void
 }
 
 /** A decoded value in a box, because it may be undefined itself. */
@@ -51,12 +51,13 @@ interface Box<T> {
 
 function open<T>(
   { codec, onUnreadable }: CodedParts<never, T>,
+  key: string,
   bytes: Uint8Array,
 ): Box<T> | undefined {
   try {
     return { value: codec.decode(bytes) }
   } catch (error) {
-    onUnreadable(error)
+    onUnreadable(key, error)
     return undefined
   }
 }
@@ -82,7 +83,7 @@ const EDIT_WITHIN_MS = 10_000
 export function sharedMap<In, T>(parts: MapParts<In, T>, map: string): SharedMap<In, T> {
   const space = new SharedSpace(parts, 'register', map)
   const entryOf = (key: string, register: ValueOf<'register'>, item: SharedItem) => {
-    const box = open(parts, register.value)
+    const box = open(parts, key, register.value)
     if (box === undefined) return undefined
     const { writer, writtenMs, counter, expiresMs, lease, slots } = metaOf(register, item)
     const { value } = box
@@ -100,7 +101,7 @@ export function sharedMap<In, T>(parts: MapParts<In, T>, map: string): SharedMap
   const read = (key: string) => {
     checkText('key', key)
     const bytes = bytesOf(parts, space, key)
-    return bytes && open(parts, bytes)
+    return bytes && open(parts, key, bytes)
   }
   const boxes = (prefix: string) => space.keys(prefix).flatMap((key) => read(key) ?? [])
   return {
@@ -211,13 +212,13 @@ function mapView<T>(
 export function sharedMulti<T>(parts: CodedParts<T>, map: string): SharedMulti<T> {
   const { codec } = parts
   const space = new SharedSpace(parts, 'multi', map)
-  const valuesOf = ({ values }: ValueOf<'multi'>) =>
+  const valuesOf = (key: string, { values }: ValueOf<'multi'>) =>
     values.flatMap((bytes) => {
-      const box = open(parts, bytes)
+      const box = open(parts, key, bytes)
       return box === undefined ? [] : [box.value]
     })
   const entryOf = (key: string, value: ValueOf<'multi'>) => {
-    const values = valuesOf(value)
+    const values = valuesOf(key, value)
     return values.length === 0 ? undefined : { key, values }
   }
   const view: View<'multi', Keyed<MultiChange<T>>> = {
@@ -242,7 +243,7 @@ export function sharedMulti<T>(parts: CodedParts<T>, map: string): SharedMulti<T
     get(key) {
       checkText('key', key)
       const found = space.find(key)
-      return found === undefined ? [] : valuesOf(found.value)
+      return found === undefined ? [] : valuesOf(key, found.value)
     },
     entries(prefix = '') {
       checkText('prefix', prefix)
@@ -264,7 +265,7 @@ export function sharedCustom<T>(parts: CustomParts<T>, map: string): SharedCusto
   const space = new SharedSpace(parts, 'custom', map)
   const view: View<'custom', Keyed<CustomChange<T>>> = {
     set(key, { value: bytes }) {
-      const box = open(parts, bytes)
+      const box = open(parts, key, bytes)
       return box && { kind: 'set', key, value: box.value }
     },
     gone: (key) => ({ kind: 'delete', key }),
@@ -281,12 +282,12 @@ export function sharedCustom<T>(parts: CustomParts<T>, map: string): SharedCusto
     get(key) {
       checkText('key', key)
       const found = space.find(key)
-      return found && open(parts, found.value.value)?.value
+      return found && open(parts, key, found.value.value)?.value
     },
     entries(prefix = '') {
       checkText('prefix', prefix)
       return space.list(prefix, (key, { value: bytes }) => {
-        const box = open(parts, bytes)
+        const box = open(parts, key, bytes)
         return box && { key, value: box.value }
       })
     },

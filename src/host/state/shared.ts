@@ -10,9 +10,10 @@ import type { Clock } from '../base/clock.ts'
 import { checkedCodec, codecOf, codecs, isBuiltInCodec } from '../base/codecs.ts'
 import { exactJson } from '../base/json.ts'
 import { checkNames } from '../base/option-names.ts'
+import { messageOf } from '../base/thrown.ts'
 import { warnOnce } from '../base/warning-limit.ts'
 import { cutText } from '../network/links/slab.ts'
-import type { Faults } from '../reports/faults/faults.ts'
+import type { Faults, UnreadableValue } from '../reports/faults/faults.ts'
 import { type LawTrial, type MergeFault, MergeRules } from './custom-merge.ts'
 import { MapReaders } from './map-readers.ts'
 import { MapSchema } from './map-schema.ts'
@@ -65,20 +66,20 @@ export class SharedState implements SharedValues {
     this.readers.add(name, options.schema ?? codecOf(options.codec).decode, codec.decode)
     const { unixMs } = this.#parts
     const isBuiltIn = isBuiltInCodec(codecOf(options.codec))
-    return sharedMap({ isBuiltIn, ttlMs, unixMs, ...this.#coded(name, codec) }, name)
+    return sharedMap({ isBuiltIn, ttlMs, unixMs, ...this.#coded('map', name, codec) }, name)
   }
 
   readonly multi = <T>(name: string, options: Pick<MapOptions<T>, 'codec'> = {}) => {
     checkMapName(name)
     checkNames('multi', options)
-    return sharedMulti<T>(this.#coded(name, this.#checked(options.codec)), name)
+    return sharedMulti<T>(this.#coded('multi', name, this.#checked(options.codec)), name)
   }
 
   readonly custom = <T>(name: string, options: CustomOptions<T>) => {
     checkMapName(name)
     checkFunction('merge', isObject(options) ? options.merge : options)
     checkNames('custom', options)
-    const coded = this.#coded(name, this.#checked(options.codec))
+    const coded = this.#coded('custom', name, this.#checked(options.codec))
     const rules = this.#rulesOf(name, options, coded.codec)
     const check = (bytes: Uint8Array, present: Uint8Array | undefined) => {
       rules.checkValue(bytes)
@@ -165,10 +166,14 @@ export class SharedState implements SharedValues {
     return new MapSchema(schema, given, warn, logger) as MapCodec<In, T>
   }
 
-  #coded<In, T>(map: string, codec: MapCodec<In, T>): CodedParts<In, T> {
-    const onUnreadable = (err: unknown) => {
+  #coded<In, T>(
+    type: UnreadableValue['type'],
+    map: string,
+    codec: MapCodec<In, T>,
+  ): CodedParts<In, T> {
+    const onUnreadable = (key: string, err: unknown) => {
       this.#unreadable++
-      this.#parts.faults.count('unreadable', map)
+      this.#parts.faults.countUnreadable({ type, map, key, reason: messageOf(err) })
       warnOnce(this.#parts.logger, { map, err }, UNREADABLE, map)
     }
     return { codec, onUnreadable, ...this.#shared }

@@ -112,7 +112,7 @@ all writes below \`/v1/state\` with ${listOf(writeErrors)}.
 | 400 | \`HEARSAY_CONFIG\` |
 | 404 | \`HEARSAY_NO_SUCH_MEMBER\`, \`no-such-key\`, \`no-such-element\` |
 | 406 | \`not-acceptable\` |
-| 409 | \`HEARSAY_MEMBER_ALIVE\`, \`HEARSAY_NOT_SHARING\`, \`HEARSAY_KEYS\` |
+| 409 | \`HEARSAY_MEMBER_ALIVE\`, \`HEARSAY_NOT_SHARING\`, \`HEARSAY_KEYS\`, \`changed\`, \`unchecked\` |
 | 413 | \`HEARSAY_TOO_LARGE\`, \`HEARSAY_NO_ROOM\` |
 | 500 | \`internal\` |
 | 502 | \`HEARSAY_NOT_TAKEN\` |

@@ -147,6 +147,7 @@ export class Activity {
       slowMembers: [...this.slowMembers()],
       brokenPaths: this.#links.brokenPaths().slice(0, NAMES_MAX),
       faults: this.faults.recent(),
+      unreadable: this.faults.recentUnreadable(),
       ...(disk && { disk }),
       ...(history && { history }),
       ownJobs: this.jobs.histories?.ownJobs(prefix),

@@ -10,8 +10,19 @@ export const RECENT_MS = 600_000
 const SAMPLE_MS = 10_000
 const SUBJECTS_MAX = 5
 const SUBJECT_LENGTH_MAX = 255
+const UNREADABLE_MAX = 10
+const REASON_LENGTH_MAX = 300
 
 type Counters = Readonly<Record<string, number>>
+
+/** A shared value that a schema or codec has refused. */
+export interface UnreadableValue {
+  readonly type: 'map' | 'multi' | 'custom'
+  readonly map: string
+  readonly key: string
+  /** It may quote the value, so it belongs in no finding and no metric. */
+  readonly reason: string
+}
 
 interface Episode {
   count: number
@@ -35,6 +46,7 @@ export class Faults {
   readonly #counters: () => Counters
   readonly #totals = new Map<CountedFault, number>()
   readonly #episodes = new Map<CountedFault, Episode>()
+  readonly #unreadable = new BoundedMap<string, readonly [UnreadableValue, Millis]>(UNREADABLE_MAX)
   #sampleAtMs = 0
 
   constructor(clock: Clock, counters: () => Counters) {
@@ -55,6 +67,20 @@ export class Faults {
     episode.lastMs = nowMs
     if (subject) episode.lastMsBySubject.setNewest(subject.slice(0, SUBJECT_LENGTH_MAX), nowMs)
     this.#totals.set(fault, (this.#totals.get(fault) ?? 0) + times)
+  }
+
+  countUnreadable({ type, map, key, reason }: UnreadableValue): void {
+    this.count('unreadable', map)
+    const value = { type, map, key, reason: reason.slice(0, REASON_LENGTH_MAX) }
+    this.#unreadable.setNewest(JSON.stringify([type, map, key]), [value, this.#clock.now()])
+  }
+
+  /** The latest come first. */
+  recentUnreadable(): UnreadableValue[] {
+    const nowMs = this.#clock.now()
+    return [...this.#unreadable]
+      .flatMap(([, [value, ms]]) => (nowMs - ms < RECENT_MS ? value : []))
+      .reverse()
   }
 
   /** Dates the rises of the counters. The ticks of the core call it, so it needs no timer. */
