@@ -141,6 +141,7 @@ export const layers: readonly Layer[] = [
       'src/agent/activity/summary.ts',
       'src/agent/internal-maps.ts',
       'src/agent/size-text.ts',
+      'src/agent/terminal/pasted.ts',
       'src/host/base/slow-texts.ts',
     ],
     mayTypes: [

@@ -108,19 +108,18 @@ test.each(['light', 'dark'] as const)('it fits a phone, in %s colours', async (c
   }
 })
 
-test('a change asks for the token once', async () => {
+test('a change asks for the token, and then goes on', async () => {
   const page = await open('#case/eve')
   await page.getByRole('button', { name: 'Forget eve' }).click()
+  await page.getByRole('button', { name: 'Forget everywhere' }).click()
   const pid = agents.get('ann')?.pid
   const token = readFileSync(join(folder, 'hearsay/agents', `${pid}.token`), 'utf8')
-  await page.getByLabel('Token').fill('guess')
-  await page.getByRole('button', { name: 'Open' }).click()
+  await page.getByLabel('Token', { exact: true }).fill('guess')
+  await page.getByRole('button', { name: 'Continue' }).click()
   await page.getByText('that is not the token').waitFor()
   expect(await violations(page)).toEqual([])
-  await page.getByLabel('Token').fill(token)
-  await page.getByRole('button', { name: 'Open' }).click()
-  await page.getByRole('button', { name: 'Forget eve' }).click()
-  await headline(page, /eve/)
+  await page.getByLabel('Token', { exact: true }).fill(token)
+  await page.getByRole('button', { name: 'Continue' }).click()
   await page.getByText('is forgotten').waitFor()
 })
 
@@ -129,7 +128,7 @@ test('an agent that stops leaves an old picture that says so, and is followed wh
   await headline(page, 'All 4 members are alive')
   const port = new URL(url).port
   agents.get('ann')?.kill('SIGKILL')
-  await page.getByText('no word from this member').waitFor()
+  await page.getByText('No connection to ann').waitFor()
   agents.set('ann', await startAgent({ folder, name: 'ann', flags: ['--ui', '--http', port] }))
   await page.getByText('as seen by ann, live').waitFor()
 })

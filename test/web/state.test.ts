@@ -6,14 +6,13 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Browser, BrowserContext, BrowserContextOptions, Page } from 'playwright-core'
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest'
-import type { Served, ServeOptions } from '../../src/agent/index.ts'
+import type { Served } from '../../src/agent/index.ts'
 import type { Node } from '../../src/index.ts'
 import { headline, startBrowser, violations } from './support/browser.ts'
 import { HOSTILE } from './support/fake-cluster.ts'
 import { emptyNode, nodeHolding } from './support/fake-state.ts'
 import { serveAgent } from './support/served.ts'
 
-const TOKEN = 'a-token-of-sixteen-letters-or-more'
 const folder = mkdtempSync(join(tmpdir(), 'hearsay-state-page-'))
 const open: Served[] = []
 const contexts: BrowserContext[] = []
@@ -38,8 +37,8 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true })
 })
 
-async function serve(node: Node, options: ServeOptions = {}): Promise<Served> {
-  const served = await serveAgent(node, options)
+async function serve(node: Node): Promise<Served> {
+  const served = await serveAgent(node)
   open.push(served)
   return served
 }
@@ -150,36 +149,10 @@ describe.each(['light', 'dark'] as const)('on a phone, in %s colours,', (colorSc
   )
 })
 
-describe('changes', () => {
-  test('are possible only where the agent allows them', async () => {
-    const page = await show(small, '#state/map/flags/sale')
-    await page.locator('pre').filter({ hasText: 'true' }).waitFor()
-    expect(await page.getByText('Change or delete it').count()).toBe(0)
-  })
-
-  test('ask for the token once, and keep JSON readable', async () => {
-    const { node } = await nodeHolding(1, 2)
-    const page = await show(
-      await serve(node, { write: true, token: TOKEN }),
-      '#state/map/flags/sale',
-    )
-    const save = async (value: string) => {
-      await page.getByText('Change or delete it').click()
-      await page.getByLabel('New value').fill(value)
-      await page.getByRole('button', { name: 'Save' }).click()
-    }
-    await save('"ended"')
-    await page.getByLabel('Token').fill(TOKEN)
-    await page.getByRole('button', { name: 'Open' }).click()
-    await save('ended')
-    await page.getByText('applications could not read it').waitFor()
-    await page.getByLabel('New value').fill('"ended"')
-    await page.getByRole('button', { name: 'Save' }).click()
-    await page.locator('pre').filter({ hasText: '"ended"' }).waitFor()
-    expect(node.state.map('flags').get('sale')).toBe('ended')
-    await page.getByRole('button', { name: 'Delete' }).click()
-    await page.getByText('This key does not exist, or was deleted.').waitFor()
-  })
+test('changes are possible only where the agent allows them', async () => {
+  const page = await show(small, '#state/map/flags/sale')
+  await page.locator('pre').filter({ hasText: 'true' }).waitFor()
+  expect(await page.getByText('Change or delete it').count()).toBe(0)
 })
 
 test('internal maps are hidden, and a refusal is not taken for a missing key', async () => {

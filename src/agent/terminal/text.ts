@@ -5,6 +5,7 @@
 import stringWidth from 'fast-string-width'
 import { HOSTILE, visible } from '../../host/base/visible.ts'
 
+export { pasted } from './pasted.ts'
 export { visible }
 
 /** Formats JSON without raw control or bidirectional characters in its strings; same data. */
@@ -25,13 +26,6 @@ function escapeUnits(character: string): string {
 /** Returns the columns that a text takes on a terminal. Colour codes take none. */
 export function widthOf(text: string): number {
   return stringWidth(text)
-}
-
-/** Quotes a name so that it can be pasted into a command line; a plain name stays as it is. */
-export function pasted(name: string): string {
-  if (/^[A-Za-z0-9._][A-Za-z0-9._-]*$/.test(name)) return name
-  const quoted = `'${visible(name).replaceAll("'", String.raw`'\''`)}'`
-  return name.startsWith('-') ? `-- ${quoted}` : quoted
 }
 
 /** Writes the commands of a hint as the user has to type them: with npx if npx ran this one. */

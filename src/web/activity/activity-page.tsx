@@ -31,7 +31,7 @@ export function Activity() {
     <section class="state activity">
       {problem.value !== '' && <p role="alert">{problem.value}</p>}
       {answer.value === undefined ? (
-        <h1>Asking the members …</h1>
+        <h1>{problem.value === '' ? 'Asking the members …' : 'Requests and jobs'}</h1>
       ) : (
         <Reports survey={answer.value} />
       )}

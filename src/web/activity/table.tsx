@@ -1,4 +1,4 @@
-// A titled table of the page Requests and jobs.
+// A titled table of the reports of members.
 
 import type { ComponentChild } from 'preact'
 import { numberText } from '../state/summary.ts'
@@ -8,7 +8,6 @@ const ROWS_MAX = 50
 interface TableProps {
   readonly title: string
   readonly columns: readonly string[]
-  /** The first two cells tell the rows apart. */
   readonly rows: readonly (readonly ComponentChild[])[]
   readonly hasMore?: boolean | undefined
   /** A narrow screen shows each cell on its own line. */
@@ -31,8 +30,8 @@ export function Table({ title, columns, rows, hasMore = false, isStacked = false
             </tr>
           </thead>
           <tbody>
-            {rows.slice(0, ROWS_MAX).map((row) => (
-              <tr key={`${row[0]} ${row[1]}`}>
+            {rows.slice(0, ROWS_MAX).map((row, line) => (
+              <tr key={line}>
                 {row.map((cell, at) => (
                   <td key={columns[at]} data-column={columns[at]}>
                     {typeof cell === 'number' ? numberText(cell) : cell}

@@ -1,6 +1,7 @@
 // Shows a case as a card: the verdict, the next step, five questions with answers, and a time line.
 
 import type { ComponentChildren } from 'preact'
+import { pasted } from '../../agent/terminal/pasted.ts'
 import type { Answer, CaseSummary } from './case-summary.ts'
 import { TimeLine } from './time-line.tsx'
 
@@ -19,7 +20,7 @@ export function CaseCard({ summary, status, heading: Heading = 'h1', children }:
       <Heading>
         <span class={SIGN[status].tone}>{SIGN[status].sign}</span> {summary.headline}
       </Heading>
-      <NextStep text={summary.next} />
+      <NextStep text={summary.next} name={summary.name} />
       {children}
       {summary.answers.length > 0 && <Answers answers={summary.answers} />}
       {summary.accuser !== undefined && <p class="faint">{summary.accuser} accused it first.</p>}
@@ -28,11 +29,15 @@ export function CaseCard({ summary, status, heading: Heading = 'h1', children }:
   )
 }
 
-/** Shows the next step, with commands set as code. */
-export function NextStep({ text }: { readonly text: string }) {
+/** Shows the next step, with its commands about the member `name` as code that can be pasted. */
+export function NextStep({ text, name }: { readonly text: string; readonly name: string }) {
   return (
     <p class="next">
-      {text.split(COMMAND).map((part, at) => (at % 2 === 0 ? part : <code key={at}>{part}</code>))}
+      {text.split(/(?=hearsay [a-z]+ )/).map((part, at) => {
+        const [verb = ''] = /^hearsay [a-z]+ /.exec(part) ?? []
+        if (verb === '' || !part.startsWith(verb + name)) return part
+        return [<code key={at}>{verb + pasted(name)}</code>, part.slice(verb.length + name.length)]
+      })}
     </p>
   )
 }
@@ -43,9 +48,6 @@ const SIGN = {
   failed: { sign: '✕', tone: 'bad' },
   left: { sign: '–', tone: 'faint' },
 } as const
-
-/** Finds commands in a sentence: `hearsay remove web-1`. */
-const COMMAND = /(hearsay [a-z]+ [^ .]+)/
 
 const SIGN_BY_TONE = { good: '✓', bad: '✕', open: '…' } as const
 

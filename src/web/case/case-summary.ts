@@ -20,6 +20,7 @@ export interface Answer {
 }
 
 export interface CaseSummary {
+  readonly name: string
   readonly headline: string
   readonly next: string
   readonly accuser: string | undefined
@@ -50,8 +51,9 @@ export function summarizeCase(why: CaseFile): CaseSummary {
   const verdict = evidence.findLast(isVerdict)
   const { suspicion } = why.member
   return {
+    name: why.member.name,
     headline: headlineOf(why, evidence),
-    next: why.advice.replace(/^Likely: [^.]*\. /, '').replace(/^It did not leave\. /, ''),
+    next: why.advice.replace(/^Likely: .*?\. /, '').replace(/^It did not leave\. /, ''),
     accuser: accuser?.by,
     answers,
     lanes: lanesOf(why, evidence, accuser),

@@ -23,57 +23,77 @@ export interface Health {
   readonly healthScore: number
 }
 
-/** The agent refused a request; status 401 means that it needs the token. */
+/** The status of an `ApiError` without an answer of the agent. */
+const SILENCE = 0
+
+/** The agent has refused a request, or has not answered it. */
 export class ApiError extends Error {
   readonly status: number
+  readonly code: string
 
-  constructor(status: number, message: string) {
+  constructor(status: number, message: string, code = '') {
     super(message)
     this.status = status
+    this.code = code
+  }
+
+  get isSilence(): boolean {
+    return this.status === SILENCE
+  }
+
+  /** Whether the same request may succeed later. */
+  get mayPass(): boolean {
+    return this.isSilence || this.status === 429 || this.status >= 500
   }
 }
 
 const ANSWER_MS = 5000
 
-export async function get<T>(path: string, timeoutMs = ANSWER_MS): Promise<T> {
-  const response = await fetch(path, { signal: AbortSignal.timeout(timeoutMs) })
-  const body = await response.json()
+interface Sent {
+  readonly json?: object
+  readonly text?: string | undefined
+  readonly headers?: Readonly<Record<string, string>>
+  readonly timeoutMs?: number | undefined
+}
+
+/** Makes every request of the pages. Rejects only with an `ApiError`. */
+export async function request<T>(method: string, path: string, sent: Sent = {}): Promise<T> {
+  const { json, text, headers, timeoutMs = ANSWER_MS } = sent
+  const type = text === undefined ? 'application/json' : 'text/plain; charset=utf-8'
+  let response: Response
+  let body: (T & { readonly error?: { readonly message?: string; readonly code?: string } }) | null
+  try {
+    response = await fetch(path, {
+      method,
+      headers: { 'Content-Type': type, ...headers },
+      body: text ?? JSON.stringify(json) ?? null,
+      signal: AbortSignal.timeout(timeoutMs),
+    })
+    body = response.status === 204 ? null : await response.json()
+  } catch {
+    // The agent always sends JSON. Another body is the error page of a proxy.
+    throw new ApiError(SILENCE, 'the agent does not answer')
+  }
   if (response.ok) return body as T
-  throw new ApiError(response.status, String(body?.error?.message ?? response.statusText))
+  const message = body?.error?.message ?? `the server answers with status ${response.status}`
+  throw new ApiError(response.status, message, body?.error?.code)
 }
 
-async function send(
-  path: string,
-  headers: Readonly<Record<string, string>> = {},
-  sent: object = {},
-): Promise<unknown> {
-  const response = await fetch(path, {
-    method: 'POST',
-    headers: { 'Content-Type': 'application/json', ...headers },
-    body: JSON.stringify(sent),
-    signal: AbortSignal.timeout(ANSWER_MS),
-  })
-  const body = response.status === 204 ? undefined : await response.json()
-  if (response.ok) return body
-  throw new ApiError(response.status, String(body?.error?.message ?? response.statusText))
-}
+export const get = <T>(path: string, timeoutMs?: number): Promise<T> =>
+  request('GET', path, { timeoutMs })
 
-/** Gets a session cookie for this browser in exchange for the token. */
-export const unlock = (token: string): Promise<unknown> =>
-  send('session', { Authorization: `Bearer ${token}` })
 /** Tells whether this page may change things. */
 export const session = (): Promise<{ readonly mayWrite: boolean }> => get('session')
 /** Makes every reachable member forget a member that has failed or left. */
 export const remove = (name: string): Promise<unknown> =>
-  send(`v1/members/${encodeURIComponent(name)}/remove?all=true`)
+  request('POST', `v1/members/${encodeURIComponent(name)}/remove?all=true`, { json: {} })
 /** Sends an event that no application receives; returns its id. */
 export async function sendTestRumor(): Promise<string> {
-  const sent = (await send('v1/events', {}, { name: 'hearsay:trace' })) as { readonly id: string }
-  return sent.id
+  const json = { name: 'hearsay:trace' }
+  return (await request<{ readonly id: string }>('POST', 'v1/events', { json })).id
 }
 export const coverage = (id: string): Promise<Coverage> =>
   get(`v1/events/${encodeURIComponent(id)}/coverage`)
-export const cases = (): Promise<{ readonly cases: readonly CaseJson[] }> => get('v1/cases')
 export const members = (): Promise<MemberList> => get('v1/members')
 export const health = (): Promise<Health> => get('v1/health')
 export const views = (): Promise<ViewsJson> => get('v1/views')

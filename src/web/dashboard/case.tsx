@@ -1,12 +1,15 @@
 // The page Failures: the evidence about one member, as five questions and a time line.
 
 import { useSignal } from '@preact/signals'
-import { useEffect } from 'preact/hooks'
 import { CaseCard } from '../case/case-card.tsx'
 import { agoText, summarizeCase } from '../case/case-summary.ts'
-import { ApiError, type CaseJson, cases, remove } from './api.ts'
-import { changes, mayWrite, nowMs, skewMs, wantsToken } from './cluster.ts'
+import { type CaseJson, get, remove } from './api.ts'
+import { changes, mayWrite, nowMs, skewMs } from './cluster.ts'
 import { caseLink } from './links.ts'
+import { confirm } from './question.tsx'
+import { withToken } from './token.tsx'
+import { useChange } from './use-change.tsx'
+import { useLatest } from './use-latest.ts'
 import { useWhy } from './use-why.ts'
 
 export function Case({ name }: { readonly name: string }) {
@@ -64,24 +67,23 @@ interface ForgetProps {
   readonly onDone: () => void
 }
 
-/** Removes a member at every reachable member. Asks for the token if the agent refuses without it. */
+const FORGETTING =
+  'All members remove it from their lists, with the evidence of its failure, and stop waiting for its return.'
+
+/** Removes a member at every reachable member. */
 function Forget({ name, onDone }: ForgetProps) {
-  const problem = useSignal('')
+  const { run, status } = useChange()
   const forget = async (): Promise<void> => {
-    try {
-      await remove(name)
-      onDone()
-    } catch (error) {
-      if (error instanceof ApiError && error.status === 401) wantsToken.value = true
-      else problem.value = error instanceof Error ? error.message : String(error)
-    }
+    await confirm(`Forget ${name}?`, <p>{FORGETTING}</p>, 'Forget everywhere')
+    await withToken(() => remove(name))
+    onDone()
   }
   return (
     <p>
-      <button type="button" onClick={forget}>
+      <button type="button" onClick={() => run('forgotten', forget)}>
         Forget {name}
       </button>{' '}
-      <span role="status">{problem}</span>
+      {status}
     </p>
   )
 }
@@ -94,26 +96,22 @@ const WORDS = {
 
 /** Lists the latest cases, if the address of the page names none. */
 export function Cases() {
-  const found = useSignal<readonly CaseJson[] | undefined>(undefined)
-  const beat = changes.value
-  useEffect(() => {
-    if (beat < 0) return
-    cases().then(
-      (answer) => {
-        found.value = answer.cases
-      },
-      () => undefined,
-    )
-  }, [beat, found])
+  const { answer, problem } = useLatest<{ readonly cases: readonly CaseJson[] }>(
+    'v1/cases',
+    get,
+    () => changes.value,
+  )
+  const found = answer.value?.cases
   return (
     <section>
       <h1>
-        {found.value?.length === 0
+        {found?.length === 0
           ? 'No member was suspected since this member started.'
           : 'Suspicions, the latest first'}
       </h1>
+      {problem.value !== '' && <p class="bad">{problem}</p>}
       <ul class="troubles">
-        {found.value?.map(({ name, state, at }) => (
+        {found?.map(({ name, state, at }) => (
           <li key={name + at}>
             <a href={caseLink(name)}>{name}</a> {WORDS[state]}{' '}
             <span class="faint">{agoText(nowMs.value + skewMs.value - Date.parse(at))}</span>

@@ -4,7 +4,6 @@
 import { computed, signal } from '@preact/signals'
 import { browserNowMs } from '../clock.ts'
 import {
-  ApiError,
   type Health,
   health,
   type MemberJson,
@@ -14,6 +13,7 @@ import {
   views,
 } from './api.ts'
 import { EventStream, type Rumor } from './event-stream.ts'
+import { needsToken } from './token.tsx'
 
 const REFRESH_MS = 5000
 /** How often ages and open suspicions are updated. */
@@ -47,14 +47,13 @@ export const rumors = signal<readonly Rumor[]>([])
 export const hasGap = signal(false)
 /** Whether the agent lets pages change things. */
 export const mayWrite = signal(false)
-/** True if the agent refused a change because this browser has not sent the token. */
-export const wantsToken = signal(false)
 /** Counts events and refreshes, so that a page about one member reads its evidence again. */
 export const changes = signal(0)
 export const nowMs = signal(browserNowMs())
 
 const stream = new EventStream({
   onChange: soon,
+  onBreak: soon,
   onRumor: (rumor) => {
     const others = rumors.value.filter(({ id }) => id !== rumor.id)
     rumors.value = [rumor, ...others].slice(0, RUMORS_MAX)
@@ -79,24 +78,12 @@ export function follow(): void {
   look()
 }
 
-/** Reads everything again at once, after the token was sent. */
-export function lookAgain(): void {
-  wantsToken.value = false
-  look()
-}
-
 /** Opens the stream and reads what it does not tell. A tab that was opened hidden waits. */
-function look(): void {
+export function look(): void {
   if (document.hidden) return
   stream.open()
   refresh()
   compare()
-  session().then(
-    (found) => {
-      mayWrite.value = found.mayWrite
-    },
-    () => undefined,
-  )
 }
 
 function soon(): void {
@@ -113,7 +100,8 @@ function compareSoon(): void {
 async function refresh(): Promise<void> {
   if (document.hidden) return
   try {
-    const [answer, state] = await Promise.all([members(), health()])
+    const [answer, state, rights] = await Promise.all([members(), health(), session()])
+    mayWrite.value = rights.mayWrite
     list.value = answer.members
     seenBy.value = answer.seenBy
     own.value = state
@@ -123,7 +111,7 @@ async function refresh(): Promise<void> {
     if (stream.isRefused) stream.open()
     changes.value++
   } catch (error) {
-    line.value = error instanceof ApiError && error.status === 401 ? 'locked' : 'lost'
+    line.value = needsToken(error) ? 'locked' : 'lost'
   }
 }
 
@@ -136,7 +124,7 @@ async function compare(): Promise<void> {
     agreement.value = isInDoubt ? undefined : found
     if (isInDoubt) compareSoon()
   } catch {
-    // The header says that the agent does not answer; old answers of others would mislead.
+    // The page says that the agent does not answer; old answers of others would mislead.
     agreement.value = undefined
   }
 }

@@ -17,6 +17,8 @@ export interface Rumor {
 
 export interface EventStreamOptions {
   readonly onChange: () => void
+  /** Called when the connection breaks, and at each failed attempt to open it again. */
+  readonly onBreak: () => void
   readonly onRumor: (rumor: Rumor) => void
   /** Called if the agent no longer has some events since the last one received. */
   readonly onGap: () => void
@@ -49,6 +51,9 @@ export class EventStream {
     for (const change of CHANGES) on(`member-${change}`, this.#options.onChange)
     on('user', (data) => this.#options.onRumor(JSON.parse(data) as Rumor))
     on('gap', this.#options.onGap)
+    source.addEventListener('error', () => {
+      if (!this.isRefused) this.#options.onBreak()
+    })
     // If no event has come by the next time, then all that the agent has by then are new.
     source.addEventListener('open', () => {
       this.#past = PAST_MAX

@@ -4,18 +4,20 @@ import { useSignal } from '@preact/signals'
 import { render } from 'preact'
 import { useEffect } from 'preact/hooks'
 import { Activity } from '../activity/activity-page.tsx'
-import { agoText } from '../case/case-summary.ts'
 import { AllChecks } from '../findings/findings.tsx'
 import { Keys } from '../keys.tsx'
+import { Unsaved } from '../state/change.tsx'
+import { guardDrafts } from '../state/drafts.ts'
 import { State } from '../state/state-page.tsx'
 import { Case, Cases } from './case.tsx'
-import { follow, line, lookAgain, nowMs, readAtMs, seenBy, wantsToken } from './cluster.ts'
+import { follow, line, look } from './cluster.ts'
+import { ConnectionNotice, SeenBy } from './connection.tsx'
 import { Find } from './find.tsx'
-import { Locked } from './locked.tsx'
 import { Now } from './now.tsx'
+import { Question } from './question.tsx'
 import { Rumors } from './rumors.tsx'
+import { Locked } from './token.tsx'
 
-const STALE_MS = 12_000
 /** The place of each tab in the address, which bookmarks rely on, and its title. */
 const TABS = [
   ['now', 'Members'],
@@ -46,6 +48,7 @@ function Dashboard() {
   const name = decoded(rest.join('/'))
   return (
     <div class={line.value === 'lost' ? 'stale' : ''}>
+      <ConnectionNotice />
       <header>
         <span class="brand">hearsay</span>
         <nav>
@@ -55,13 +58,14 @@ function Dashboard() {
             </a>
           ))}
         </nav>
-        <span class="faint">{lineText()}</span>
+        <SeenBy />
         <Find />
         <Keys keys={KEYS} />
       </header>
-      <main>
-        {line.value === 'locked' || wantsToken.value ? (
-          <Locked onOpen={lookAgain} />
+      <main tabIndex={-1}>
+        <Unsaved place={route.value} />
+        {line.value === 'locked' ? (
+          <Locked onOpen={look} />
         ) : page === 'rumors' ? (
           <Rumors id={name} />
         ) : page === 'state' ? (
@@ -78,6 +82,7 @@ function Dashboard() {
           <Case key={name} name={name} />
         )}
       </main>
+      <Question />
     </div>
   )
 }
@@ -90,14 +95,15 @@ function decoded(text: string): string {
   }
 }
 
-/** Says which agent's view this is, and how old it is. */
-function lineText(): string {
-  const ageMs = nowMs.value - (readAtMs.value ?? nowMs.value)
-  if (line.value === 'locked') return 'not connected yet'
-  if (line.value === 'connecting') return 'asking the agent …'
-  if (line.value === 'lost')
-    return `no word from this member; what you see is from ${agoText(ageMs)}`
-  return ageMs > STALE_MS ? `as seen by ${seenBy} ${agoText(ageMs)}` : `as seen by ${seenBy}, live`
+/** A link within a page replaces its content, so the view and the focus go to the start. */
+function showStart({ target, ctrlKey, metaKey, shiftKey }: MouseEvent): void {
+  const isLink = target instanceof Element && target.closest('main a[href^="#"]') !== null
+  if (!isLink || ctrlKey || metaKey || shiftKey) return
+  // The browser first records the present position, for its Back button.
+  setTimeout(() => {
+    document.querySelector('main')?.focus({ preventScroll: true })
+    scrollTo(0, 0)
+  })
 }
 
 const root = document.querySelector('#page')
@@ -105,6 +111,8 @@ const root = document.querySelector('#page')
 if (root !== null) {
   setTimeout(() => {
     render(<Dashboard />, root)
+    addEventListener('click', showStart)
+    guardDrafts()
     setTimeout(follow)
   })
 }

@@ -1,5 +1,7 @@
 // A list of members by name, each with its state and a link to its case.
 
+import { listText } from '../case/case-summary.ts'
+import { numberText } from '../state/summary.ts'
 import type { MemberJson } from './api.ts'
 import { caseLink } from './links.ts'
 
@@ -16,6 +18,15 @@ const RANK = { alive: 0, suspect: 0, failed: 1, left: 2 } as const
 
 export function livingFirst(members: readonly MemberJson[]): readonly MemberJson[] {
   return members.toSorted((one, other) => RANK[one.status] - RANK[other.status])
+}
+
+const NAMES_IN_TEXT_MAX = 20
+
+/** Names for a sentence. */
+export function namesText(names: readonly string[]): string {
+  const more = names.length - NAMES_IN_TEXT_MAX
+  if (more <= 0) return listText(names)
+  return listText([...names.slice(0, NAMES_IN_TEXT_MAX), `${numberText(more)} more`])
 }
 
 export function MemberNames({ members }: { readonly members: readonly MemberJson[] }) {

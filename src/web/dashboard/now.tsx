@@ -97,7 +97,7 @@ function Worst({ text, name }: { readonly text: string; readonly name: string })
       <h1>
         {summary?.headline ?? text} <a href={caseLink(name)}>Why?</a>
       </h1>
-      {summary !== undefined && <NextStep text={firstStep(summary.next)} />}
+      {summary !== undefined && <NextStep text={firstStep(summary.next)} name={name} />}
     </>
   )
 }

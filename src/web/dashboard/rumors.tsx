@@ -1,29 +1,28 @@
 // The page Events: the latest events of applications, and how one of them reached all members.
 
-import { useSignal } from '@preact/signals'
-import { useEffect } from 'preact/hooks'
+import type { Survey } from '../../agent/http/activity-shapes.ts'
 import { agoText } from '../case/case-summary.ts'
-import { ApiError, type Coverage, coverage, sendTestRumor } from './api.ts'
-import { hasGap, mayWrite, nowMs, rumors, skewMs, wantsToken } from './cluster.ts'
+import { browserNowMs } from '../clock.ts'
+import { type Coverage, coverage, get, sendTestRumor } from './api.ts'
+import { hasGap, mayWrite, nowMs, rumors, skewMs } from './cluster.ts'
 import { rumorLink } from './links.ts'
+import { namesText } from './member-names.tsx'
 import { Spread, sentenceOf } from './spread-picture.tsx'
+import { withToken } from './token.tsx'
+import { useChange } from './use-change.tsx'
+import { useLatest } from './use-latest.ts'
 
 export function Rumors({ id }: { readonly id: string }) {
-  const problem = useSignal('')
+  const { run, status } = useChange()
   const send = async (): Promise<void> => {
-    try {
-      location.hash = rumorLink(await sendTestRumor())
-    } catch (error) {
-      if (error instanceof ApiError && error.status === 401) wantsToken.value = true
-      else problem.value = error instanceof Error ? error.message : String(error)
-    }
+    location.hash = rumorLink(await withToken(sendTestRumor))
   }
   return (
     <section>
       {id === '' ? <h1>How an event reaches all members</h1> : <Report key={id} id={id} />}
       <p>
         {mayWrite.value ? (
-          <button type="button" onClick={send}>
+          <button type="button" onClick={() => run('sent', send)}>
             Send a test event
           </button>
         ) : (
@@ -33,9 +32,7 @@ export function Rumors({ id }: { readonly id: string }) {
             <code>write: true</code> to <code>serveAgent</code>.
           </>
         )}{' '}
-        <span class="bad" role="alert">
-          {problem}
-        </span>
+        {status}
       </p>
       <h2>Events that applications have sent</h2>
       {hasGap.value && (
@@ -49,7 +46,9 @@ export function Rumors({ id }: { readonly id: string }) {
       <ul class="troubles">
         {rumors.value.map(({ id: one, name, from, at }) => (
           <li key={one}>
-            <a href={rumorLink(one)}>{name}</a>{' '}
+            <a href={rumorLink(one)} aria-current={one === id ? 'page' : undefined}>
+              {name}
+            </a>{' '}
             <span class="faint">
               {from === '' ? 'sent here' : `told by ${from}`},{' '}
               {agoText(nowMs.value + skewMs.value - Date.parse(at))}
@@ -62,25 +61,49 @@ export function Rumors({ id }: { readonly id: string }) {
 }
 
 function Report({ id }: { readonly id: string }) {
-  const report = useSignal<Coverage | undefined>(undefined)
-  const problem = useSignal('')
-  useEffect(() => {
-    coverage(id).then(
-      (found) => {
-        report.value = found
-      },
-      (error: unknown) => {
-        problem.value = error instanceof Error ? error.message : String(error)
-      },
+  const { answer, problem } = useLatest(id, askAbout, () => 0)
+  // An id is a Lamport time, a dash and the name.
+  const name = id.slice(id.indexOf('-') + 1)
+  if (answer.value === undefined)
+    return (
+      <h1>
+        {name}: {problem.value || 'asking all members …'}
+      </h1>
     )
-  }, [id, report, problem])
-  if (problem.value !== '') return <h1>{problem}</h1>
-  if (report.value === undefined) return <h1>Asking all members …</h1>
+  const { report, later } = answer.value
   return (
     <>
-      <h1>{sentenceOf(report.value)}</h1>
-      <Spread report={report.value} />
-      <p class="faint">Hops are exact. Times come from the clocks of many machines.</p>
+      <h1>
+        {name}: {sentenceOf(report)}
+      </h1>
+      {later.length > 0 && (
+        <p>Not counted: {namesText(later)} started or restarted after this event.</p>
+      )}
+      {report.heard.length === 0 ? (
+        <p>Members keep an event for at most an hour, and lose it when they restart.</p>
+      ) : (
+        <>
+          <Spread report={report} />
+          <p class="faint">
+            {report.heard.some(({ hops }) => hops === null)
+              ? 'Hops are unknown behind a member that has gone or restarted.'
+              : 'Hops are exact.'}{' '}
+            Times come from the clocks of many machines.
+          </p>
+        </>
+      )}
     </>
   )
+}
+
+/** Separates the members that lack an event from those whose process is younger than it. */
+async function askAbout(id: string): Promise<{ report: Coverage; later: readonly string[] }> {
+  const report = await coverage(id)
+  const [first] = report.heard
+  if (first === undefined || report.missing.length === 0) return { report, later: [] }
+  const ageMs = browserNowMs() + skewMs.value - first.atMs
+  const { members } = await get<Survey>('v1/activity')
+  const young = new Set(members.flatMap((one) => (one.uptimeMs < ageMs ? one.member : [])))
+  const missing = report.missing.filter((name) => !young.has(name))
+  return { report: { ...report, missing }, later: report.missing.filter((name) => young.has(name)) }
 }

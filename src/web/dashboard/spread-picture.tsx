@@ -2,9 +2,11 @@
 // one that sent it the event first. A table has the same for phones, and for readers who cannot see
 // the picture.
 
-import { listText, spanText } from '../case/case-summary.ts'
+import { spanText } from '../case/case-summary.ts'
+import { counted } from '../plurals.ts'
 import { shortName } from '../short-name.ts'
 import type { Coverage } from './api.ts'
+import { namesText } from './member-names.tsx'
 
 type Receipt = Coverage['heard'][number]
 
@@ -18,13 +20,21 @@ const NAMED_MAX = 14
 const LETTER = 7.8
 
 export function sentenceOf({ heard, missing, silent }: Coverage): string {
+  const quiet = silent.length === 0 ? '' : ` No answer: ${namesText(silent)}.`
+  if (heard.length === 0) return `no member that answered remembers it.${quiet}`
   const all = heard.length + missing.length + silent.length
   const first = Math.min(...heard.map(({ atMs }) => atMs))
   const last = Math.max(...heard.map(({ atMs }) => atMs))
-  const hops = Math.max(0, ...heard.map((one) => one.hops ?? 0))
-  const spread = `${heard.length} of ${all} heard in ${spanText(last - first)}, over ${hops} ${hops === 1 ? 'hop' : 'hops'}.`
-  const late = missing.length === 0 ? '' : ` Not yet: ${listText(missing)}.`
-  return spread + late + (silent.length === 0 ? '' : ` No answer: ${listText(silent)}.`)
+  const spread = `${heard.length} of ${all} heard in ${spanText(last - first)}, over ${hopsText(heard)}.`
+  const late = missing.length === 0 ? '' : ` Not yet: ${namesText(missing)}.`
+  return spread + late + quiet
+}
+
+function hopsText(heard: readonly Receipt[]): string {
+  const known = heard.flatMap(({ hops }) => hops ?? [])
+  const most = Math.max(0, ...known)
+  if (known.length === heard.length) return counted(most, 'hop')
+  return most === 0 ? 'an unknown number of hops' : `at least ${counted(most, 'hop')}`
 }
 
 export function Spread({ report }: { readonly report: Coverage }) {
@@ -60,7 +70,7 @@ function SpreadTable({ report: { heard } }: { readonly report: Coverage }) {
           <tr key={name}>
             <th scope="row">{name}</th>
             <td>{from === '' ? '–' : from}</td>
-            <td>{hops ?? '?'}</td>
+            <td>{hops ?? 'unknown'}</td>
             <td>{spanText(atMs - startMs)}</td>
           </tr>
         ))}
@@ -75,20 +85,20 @@ function SpreadTable({ report: { heard } }: { readonly report: Coverage }) {
 }
 
 function SpreadPicture({ report: { heard } }: { readonly report: Coverage }) {
-  const columns: Receipt[][] = []
-  for (const one of heard) {
-    const at = one.hops ?? 0
-    while (columns.length <= at) columns.push([])
-    columns[at]?.push(one)
-  }
+  // Members with unknown hops have the last column.
+  const counts = [...new Set(heard.map(({ hops }) => hops))].sort(
+    (one, other) => (one ?? Infinity) - (other ?? Infinity),
+  )
+  const columns = counts.map((count) => heard.filter(({ hops }) => hops === count))
   const step = WIDTH / Math.max(2, columns.length)
   const startMs = Math.min(...heard.map(({ atMs }) => atMs))
   const boxByName = new Map<string, NameBox>()
-  columns.forEach((column, hop) => {
-    column.slice(0, NAMED_MAX).forEach(({ name, atMs }, row) => {
+  columns.forEach((column, at) => {
+    column.slice(0, NAMED_MAX).forEach(({ name, atMs, hops }, row) => {
       const letters =
-        shortName(name, NAME_LETTERS).length + (hop === 0 ? 0 : 1 + spanText(atMs - startMs).length)
-      const left = hop * step
+        shortName(name, NAME_LETTERS).length +
+        (hops === 0 ? 0 : 1 + spanText(atMs - startMs).length)
+      const left = at * step
       boxByName.set(name, { left, right: left + 28 + letters * LETTER, y: TOP + row * ROW })
     })
   })
@@ -103,29 +113,29 @@ function SpreadPicture({ report: { heard } }: { readonly report: Coverage }) {
       {heard.map(({ name, from }) => (
         <Told key={name} from={boxByName.get(from)} to={boxByName.get(name)} />
       ))}
-      {columns.map((column, hop) => (
-        <g key={hop}>
-          <text class="faint" x={hop * step} y={12}>
-            {hop === 0 ? 'origin' : `${hop} ${hop === 1 ? 'hop' : 'hops'}: ${column.length}`}
+      {columns.map((column, at) => (
+        <g key={at}>
+          <text class="faint" x={at * step} y={12}>
+            {titleOf(counts[at] ?? null, column.length)}
           </text>
           {column.slice(0, NAMED_MAX).map((one, row) => (
             <g key={one.name}>
               <rect
-                class={hop === 0 ? 'source' : 'knows'}
-                x={hop * step}
+                class={one.hops === 0 ? 'source' : 'knows'}
+                x={at * step}
                 y={TOP + row * ROW}
                 width={14}
                 height={14}
               />
-              <text x={hop * step + 20} y={TOP + row * ROW + 12}>
+              <text x={at * step + 20} y={TOP + row * ROW + 12}>
                 {shortName(one.name, NAME_LETTERS)}
                 <title>{one.name}</title>{' '}
-                <tspan class="faint">{hop === 0 ? '' : spanText(one.atMs - startMs)}</tspan>
+                <tspan class="faint">{one.hops === 0 ? '' : spanText(one.atMs - startMs)}</tspan>
               </text>
             </g>
           ))}
           {column.length > NAMED_MAX && (
-            <text x={hop * step} y={TOP + NAMED_MAX * ROW + 12}>
+            <text x={at * step} y={TOP + NAMED_MAX * ROW + 12}>
               and {column.length - NAMED_MAX} more
             </text>
           )}
@@ -133,6 +143,11 @@ function SpreadPicture({ report: { heard } }: { readonly report: Coverage }) {
       ))}
     </svg>
   )
+}
+
+function titleOf(hops: number | null, members: number): string {
+  if (hops === 0) return 'origin'
+  return `${hops === null ? 'hops unknown' : counted(hops, 'hop')}: ${members}`
 }
 
 /** Where a member stands: the edges of its square and text, and the top of its row. */
@@ -149,6 +164,7 @@ function Told({
   readonly from: NameBox | undefined
   readonly to: NameBox | undefined
 }) {
-  if (from === undefined || to === undefined) return null
+  // Within the column of unknown hops, a line would cross the names.
+  if (from === undefined || to === undefined || from.left >= to.left) return null
   return <line class="told" x1={from.right} y1={from.y + 7} x2={to.left - 4} y2={to.y + 7} />
 }

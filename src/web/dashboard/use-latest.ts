@@ -7,13 +7,15 @@ import { ApiError } from './api.ts'
 export interface Latest<T> {
   /** Undefined until the first answer. */
   readonly answer: Signal<T | undefined>
-  /** Why the agent refused; empty if it did not. */
+  /** Why the agent refused, or why there is no answer yet; else empty. */
   readonly problem: Signal<string>
   /** The HTTP status of that refusal. */
   readonly status: Signal<number>
 }
 
-/** Asks about a subject, and again whenever `beatOf` returns another number. */
+const RETRY_MS = 2000
+
+/** Asks about a subject, again whenever `beatOf` returns another number, and after a failure that may pass. */
 export function useLatest<T>(
   subject: string | undefined,
   ask: (subject: string) => Promise<T>,
@@ -26,21 +28,27 @@ export function useLatest<T>(
   useEffect(() => {
     if (subject === undefined) return
     let isCurrent = beat >= 0
-    ask(subject).then(
-      (found) => {
+    let retry: number | undefined
+    const attempt = async (): Promise<void> => {
+      try {
+        const found = await ask(subject)
         if (!isCurrent) return
         answer.value = found
         problem.value = ''
-      },
-      (error: unknown) => {
-        // If the agent does not answer at all, the header of the page says so.
-        if (!isCurrent || !(error instanceof ApiError)) return
+      } catch (error) {
+        if (!(error instanceof ApiError)) throw error
+        if (!isCurrent) return
+        if (error.mayPass) retry = setTimeout(attempt, RETRY_MS)
+        // An earlier answer stays in view, under the notice of the lost connection.
+        if (error.isSilence && answer.value !== undefined) return
         status.value = error.status
         problem.value = error.message
-      },
-    )
+      }
+    }
+    attempt()
     return () => {
       isCurrent = false
+      clearTimeout(retry)
     }
   }, [subject, beat, ask, answer, problem, status])
   return { answer, problem, status }

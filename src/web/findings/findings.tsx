@@ -36,7 +36,7 @@ export function Findings({ list }: { readonly list: readonly Finding[] }) {
             </b>
             <div>
               {message} {severity !== 'ok' && href !== location.hash && <a href={href}>{title}</a>}
-              {fix !== '' && <p class="faint">Next: {fix}.</p>}
+              {fix !== '' && <p class="faint">Next: {withCode(fix)}.</p>}
               {page !== undefined && <p class="faint">Manual: {page}</p>}
             </div>
           </li>
@@ -44,6 +44,12 @@ export function Findings({ list }: { readonly list: readonly Finding[] }) {
       })}
     </ul>
   )
+}
+
+/** Next steps mark code with backticks. Messages stay as they are, since they quote the names of users. */
+function withCode(text: string) {
+  const parts = text.split(/(?<=^|\s)`([^`]+)`/)
+  return parts.map((part, at) => (at % 2 === 0 ? part : <code key={at}>{part}</code>))
 }
 
 /** These checks ping and join members, so they run once, and not for as long as the page is open. */
@@ -59,7 +65,11 @@ export function AllChecks() {
         The findings of <code>hearsay doctor</code>, without those about the operating system.
         Reload the page to check again.
       </p>
-      {problem.value !== '' && <p role="alert">{problem.value}</p>}
+      {problem.value !== '' && (
+        <p class="bad" role="alert">
+          Not checked: {problem.value}.
+        </p>
+      )}
       {answer.value === undefined && problem.value === '' && <p>Checking the cluster …</p>}
       <Findings list={list} />
     </section>

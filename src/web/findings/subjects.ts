@@ -17,6 +17,9 @@ export function subjectOf({ check }: Finding): string | undefined {
   return Object.entries(CHECKS_BY_SUBJECT).find(([, checks]) => checks.includes(check))?.[0]
 }
 
+export const isAboutState = (finding: Finding): boolean =>
+  isFault(finding) && STATE_CHECKS.includes(finding.check)
+
 export function linkOf(finding: Finding): { readonly href: string; readonly title: string } {
   if (subjectOf(finding) !== undefined) return { href: '#activity', title: 'Requests and jobs' }
   if (STATE_CHECKS.includes(finding.check)) return { href: '#state', title: 'Shared values' }

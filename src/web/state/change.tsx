@@ -1,72 +1,101 @@
-// Changes the value of a key, or deletes it, where the agent lets pages do so.
+// The editor of a key, where the agent lets pages write, and the list of edits that are not saved.
 
-import { useSignal } from '@preact/signals'
-import { ApiError } from '../dashboard/api.ts'
-import { wantsToken } from '../dashboard/cluster.ts'
-import { write } from './api.ts'
+import { useState } from 'preact/hooks'
+import { seenBy } from '../dashboard/cluster.ts'
+import { useChange } from '../dashboard/use-change.tsx'
+import type { SharedKeyJson } from './api.ts'
+import { type Draft, draftOf, drafts, dropDraft, keepDraft } from './drafts.ts'
+import { remove, save } from './writes.tsx'
 
 export interface ChangeProps {
   readonly map: string
   readonly item: string
-  /** The present value. */
-  readonly text: string
+  /** Undefined if the key does not exist. */
+  readonly present: SharedKeyJson | undefined
+  /** Reads the key again. */
   readonly onDone: () => void
 }
 
-export function Change({ map, item, text, onDone }: ChangeProps) {
-  /** What a reader has typed; undefined until then, so that new values of others appear. */
-  const typed = useSignal<string | undefined>(undefined)
-  const problem = useSignal('')
-  const change = async (value: string | undefined): Promise<void> => {
-    problem.value = value === undefined ? '' : problemOf(text, value)
-    if (problem.value !== '') return
-    try {
-      await write(map, item, value)
-      typed.value = undefined
-      onDone()
-    } catch (error) {
-      if (error instanceof ApiError && error.status === 401) wantsToken.value = true
-      else problem.value = error instanceof Error ? error.message : String(error)
-    }
+export function Change({ map, item, present, onDone }: ChangeProps) {
+  const { run, clear, status, isBusy } = useChange()
+  const draft = draftOf(map, item)
+  const [isOpen, setOpen] = useState(draft !== undefined)
+  // Until the user types, the field follows the writes of others.
+  const shown = draft ?? (present?.text == null ? undefined : { seen: present, text: present.text })
+  const saveDraft = async (saved: Draft): Promise<void> => {
+    await save(saved)
+    // The user may have left this page, returned and typed on while the agent was writing.
+    if (draftOf(map, item)?.text === saved.text) dropDraft(map, item)
+    onDone()
+  }
+  const deleteKey = async (seen: SharedKeyJson): Promise<void> => {
+    await remove(seen)
+    dropDraft(map, item)
+    onDone()
+  }
+  const discard = (): void => {
+    dropDraft(map, item)
+    clear()
   }
   return (
-    <details>
-      <summary>Change or delete it</summary>
-      <textarea
-        aria-label="New value"
-        rows={4}
-        value={typed.value ?? text}
-        onInput={({ currentTarget }) => {
-          typed.value = currentTarget.value
-        }}
-      />
-      <p class="filters">
-        <button type="button" onClick={() => change(typed.value ?? text)}>
-          Save
-        </button>
-        <button type="button" class="danger" onClick={() => change(undefined)}>
-          Delete
-        </button>
-        <span class="bad" role="alert">
-          {problem}
-        </span>
-      </p>
-    </details>
+    <>
+      {shown !== undefined && (
+        <details open={isOpen} onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
+          <summary>Change or delete it</summary>
+          <textarea
+            aria-label="New value"
+            rows={4}
+            readOnly={isBusy.value}
+            value={shown.text}
+            onInput={({ currentTarget }) => {
+              if (currentTarget.value === shown.seen.text) dropDraft(map, item)
+              else keepDraft({ seen: shown.seen, text: currentTarget.value })
+              clear()
+            }}
+          />
+          {present?.lease && present.writer !== seenBy.value && (
+            <p>
+              After saving, readers see it as long as {seenBy} runs, instead of {present.writer}.
+            </p>
+          )}
+          <p class="filters">
+            <button type="button" onClick={() => run('saved', () => saveDraft(shown))}>
+              Save
+            </button>
+            {draft !== undefined && (
+              <button type="button" onClick={discard}>
+                Discard
+              </button>
+            )}
+            {present !== undefined && (
+              <button
+                type="button"
+                class="danger"
+                onClick={() => run('deleted', () => deleteKey(present))}
+              >
+                Delete
+              </button>
+            )}
+          </p>
+        </details>
+      )}
+      <p>{status}</p>
+    </>
   )
 }
 
-/** Applications that wrote JSON cannot read anything else. */
-function problemOf(before: string, after: string): string {
-  return isJson(before) && !isJson(after)
-    ? 'The present value is JSON, and the new one is not: applications could not read it.'
-    : ''
-}
-
-function isJson(text: string): boolean {
-  try {
-    JSON.parse(text)
-    return true
-  } catch {
-    return false
-  }
+/** Leads back to the edits that wait on other pages than `place`. */
+export function Unsaved({ place }: { readonly place: string }) {
+  const others = [...drafts.value].filter(([link]) => link !== place)
+  if (others.length === 0) return null
+  return (
+    <p class="unsaved">
+      Unsaved edits:
+      {others.map(([link, { seen }]) => (
+        <a key={link} href={link}>
+          {seen.map} › {seen.key}
+        </a>
+      ))}
+    </p>
+  )
 }

@@ -2,11 +2,10 @@
 // agent can ask all members, which the page does only on request.
 
 import { useSignal } from '@preact/signals'
-import { listText } from '../case/case-summary.ts'
 import { get } from '../dashboard/api.ts'
 import { nowMs } from '../dashboard/cluster.ts'
+import { namesText } from '../dashboard/member-names.tsx'
 import { type ComparisonJson, pathOf } from './api.ts'
-import { numberText } from './summary.ts'
 
 export interface HoldersProps {
   /** The name, type and key of the value. */
@@ -24,7 +23,7 @@ export function Holders({ query, behind }: HoldersProps) {
       const report = await get<ComparisonJson>(pathOf(['compare'], query))
       lines.value = [...linesOf(report), `Asked at ${new Date(nowMs.value).toLocaleTimeString()}.`]
     } catch (error) {
-      lines.value = [`The agent could not ask: ${error instanceof Error ? error.message : error}`]
+      lines.value = [`Not compared: ${error instanceof Error ? error.message : error}.`]
     }
     isAsking.value = false
   }
@@ -50,7 +49,14 @@ function acknowledgedText(behind: readonly string[]): string {
   return `Members that may have an older value or none: ${namesText(behind)}.`
 }
 
-function linesOf({ seenBy, same, behind, ahead, unknown }: ComparisonJson): readonly string[] {
+function linesOf({
+  seenBy,
+  exists,
+  same,
+  behind,
+  ahead,
+  unknown,
+}: ComparisonJson): readonly string[] {
   const all = (reason: string) => unknown.flatMap((one) => (one.reason === reason ? one.name : []))
   const groups = [
     ['An older version', behind],
@@ -59,14 +65,8 @@ function linesOf({ seenBy, same, behind, ahead, unknown }: ComparisonJson): read
     ['Failed', all('absent')],
   ] as const
   const others = groups.filter(([, names]) => names.length > 0)
-  if (others.length === 0) return ['All members have the same version.']
-  const agreeing = ['The same version', [seenBy, ...same]] as const
+  const allAgree = exists ? 'All members have the same version' : 'No member has a value'
+  const someAgree = exists ? 'The same version' : 'No value'
+  const agreeing = [others.length === 0 ? allAgree : someAgree, [seenBy, ...same]] as const
   return [agreeing, ...others].map(([what, names]) => `${what}: ${namesText(names)}.`)
-}
-
-const NAMES_MAX = 20
-
-function namesText(names: readonly string[]): string {
-  const more = names.length - NAMES_MAX
-  return listText(more > 0 ? [...names.slice(0, NAMES_MAX), `${numberText(more)} more`] : names)
 }

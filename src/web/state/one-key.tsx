@@ -1,12 +1,12 @@
 // One key of a shared map, or another shared value: what it is, who wrote it, and who may lack it.
 
-import { sizeText } from '../../agent/size-text.ts'
 import { agoText } from '../case/case-summary.ts'
 import { mayWrite, nowMs, skewMs } from '../dashboard/cluster.ts'
 import { type ExplanationJson, pathOf, type SharedKeyJson } from './api.ts'
 import { Change } from './change.tsx'
 import { Holders } from './holders.tsx'
 import { useAnswer } from './use-answer.ts'
+import { ValueText } from './value-text.tsx'
 
 export interface OneKeyProps {
   readonly type: string
@@ -23,13 +23,12 @@ export function OneKey({ type, name, item }: OneKeyProps) {
     <>
       <h1>{item === '' ? `The ${type} ${name}` : item}</h1>
       {problem.value !== '' && <p class="bad">{problem}</p>}
+      {type === 'map' && (
+        <Value map={name} item={item} problemAbove={problem.value} onChange={ask} />
+      )}
       {report !== undefined && (
         <>
-          {type === 'map' ? (
-            <Value map={name} item={item} onChange={ask} />
-          ) : (
-            <p class="lead">{sentence(report.verdict)}</p>
-          )}
+          {type !== 'map' && <p class="lead">{sentence(report.verdict)}</p>}
           <Holders key={JSON.stringify(query)} query={query} behind={report.behind} />
           {report.slots.length > 0 && <Writes slots={report.slots} />}
         </>
@@ -43,40 +42,40 @@ const sentence = (text: string): string => `${text.charAt(0).toUpperCase()}${tex
 interface ValueProps {
   readonly map: string
   readonly item: string
+  /** A problem that the page already shows. */
+  readonly problemAbove: string
   readonly onChange: () => void
 }
 
-/** The value of a key as text, and who wrote it. */
-function Value({ map, item, onChange }: ValueProps) {
+/** The value of a key, and its editor, which stays whatever happens to the key. */
+function Value({ map, item, problemAbove, onChange }: ValueProps) {
   const { answer, problem, status, ask } = useAnswer<SharedKeyJson>(pathOf(['maps', map, item]))
-  if (problem.value !== '' && status.value !== 404) return <p class="bad">{problem}</p>
-  if (problem.value !== '') return <p class="lead">This key does not exist, or was deleted.</p>
-  if (answer.value === undefined) return null
-  const { text, sizeBytes, writer, written, expires, lease } = answer.value
-  const atMs = nowMs.value + skewMs.value
+  const isGone = problem.value !== '' && status.value === 404
+  const present = isGone ? undefined : answer.value
+  const onDone = (): void => {
+    ask()
+    onChange()
+  }
   return (
     <>
-      {text === null ? (
-        <p class="lead">{sizeText(sizeBytes)} of bytes that are no text.</p>
-      ) : (
-        <pre class="value">{text}</pre>
-      )}
+      {isGone && <p class="lead">This key does not exist, or was deleted.</p>}
+      {!isGone && !['', problemAbove].includes(problem.value) && <p class="bad">{problem}</p>}
+      {present !== undefined && <Present entry={present} />}
+      {mayWrite.value && <Change map={map} item={item} present={present} onDone={onDone} />}
+    </>
+  )
+}
+
+function Present({ entry }: { readonly entry: SharedKeyJson }) {
+  const { writer, written, expires, lease } = entry
+  return (
+    <>
+      <ValueText entry={entry} />
       <p>
-        Written by {writer} {agoText(atMs - Date.parse(written))}.
+        Written by {writer} {agoText(nowMs.value + skewMs.value - Date.parse(written))}.
         {lease && ` Readers see it as long as ${writer} runs.`}
         {expires !== null && ` It expires at ${new Date(expires).toLocaleString()}.`}
       </p>
-      {mayWrite.value && text !== null && (
-        <Change
-          map={map}
-          item={item}
-          text={text}
-          onDone={() => {
-            ask()
-            onChange()
-          }}
-        />
-      )}
     </>
   )
 }

@@ -2,29 +2,58 @@
 
 import { PRESENCE_MAP } from '../../agent/internal-maps.ts'
 import { sizeText } from '../../agent/size-text.ts'
+import { pasted } from '../../agent/terminal/pasted.ts'
 import { agoText } from '../case/case-summary.ts'
 import { list, nowMs, skewMs } from '../dashboard/cluster.ts'
 import { caseLink } from '../dashboard/links.ts'
+import { Findings, useActivity } from '../findings/findings.tsx'
+import { isAboutState } from '../findings/subjects.ts'
+import { counted } from '../plurals.ts'
 import type { LaggardListJson, SharedMapListJson, StateStatsJson } from './api.ts'
 import { pathOf } from './api.ts'
 import { Names } from './names.tsx'
 import { calmText, noticesOf, numberText, percentText, shares } from './summary.ts'
+import { Unreadable } from './unreadable.tsx'
 import { useAnswer } from './use-answer.ts'
 
+const FINDINGS_MS = 10_000
+
 export function Overview() {
-  const stats = useAnswer<StateStatsJson>(pathOf(['stats'])).answer.value
-  if (stats === undefined) return <h1>State</h1>
+  const { answer, problem } = useAnswer<StateStatsJson>(pathOf(['stats']))
+  const activity = useActivity(FINDINGS_MS)
+  const survey = activity.answer.value
+  const stats = answer.value
+  if (stats === undefined) {
+    return (
+      <section>
+        <h1>Shared values</h1>
+        {problem.value !== '' && <p class="bad">{problem}</p>}
+      </section>
+    )
+  }
+  const findings = survey?.findings?.filter(isAboutState) ?? []
+  const headline = (others: number): string => {
+    // All is well only once the members have reported their faults.
+    if (survey === undefined) return 'Shared values'
+    if (findings.length === 0) return calmText(stats, others)
+    return `The members report ${counted(findings.length, 'finding')} about shared values.`
+  }
   const notices = noticesOf(stats)
   const others = list.value.filter((one) => one.hearsay && !one.self && isPresent(one.status))
   return (
     <section class="state">
-      {notices.length === 0 && <h1>{calmText(stats, others.length)}</h1>}
+      {notices.length === 0 && <h1>{headline(others.length)}</h1>}
       {notices.map(({ text, next }, at) => (
         <div key={text}>
           {at === 0 ? <h1>{text}</h1> : <h2>{text}</h2>}
           <p>{next}</p>
         </div>
       ))}
+      {activity.problem.value !== '' && (
+        <p class="bad">Faults cannot be read: {activity.problem}.</p>
+      )}
+      <Findings list={findings} />
+      {survey !== undefined && <Unreadable survey={survey} />}
       {stats.keys === 0 ? (
         <p>
           Store a first value, which all members receive: <code>hearsay kv set limit 100</code>
@@ -84,8 +113,6 @@ function Figure({ name, value, note }: FigureProps) {
 }
 
 const NAMES_MAX = 5
-/** Names that need no quotes in a command. */
-const PLAIN = /^[\w.][\w.-]*$/
 
 /** Names the absent members that deleted keys wait for. */
 function Waiting({ stats }: { readonly stats: StateStatsJson }) {
@@ -101,7 +128,7 @@ function Waiting({ stats }: { readonly stats: StateStatsJson }) {
       <ul class="troubles next">
         {waitingFor.slice(0, NAMES_MAX).map((name) => (
           <li key={name}>
-            <MemberLink name={name} /> {PLAIN.test(name) && <code>hearsay remove {name}</code>}
+            <MemberLink name={name} /> <code>hearsay remove {pasted(name)}</code>
           </li>
         ))}
         {gone > NAMES_MAX && <li>and {numberText(gone - NAMES_MAX)} more</li>}

@@ -1,0 +1,94 @@
+// All handling of the agent's token. A browser sends it once, and gets a session. If reads need it,
+// its form replaces the page. If only a change needs it, a dialog asks, and the change goes on.
+
+import { useSignal } from '@preact/signals'
+import type { ComponentChildren } from 'preact'
+import { ApiError, request } from './api.ts'
+import { ask, Cancel } from './question.tsx'
+
+const TITLE = 'This member needs its token.'
+
+export const needsToken = (error: unknown): boolean =>
+  error instanceof ApiError && error.status === 401
+
+/** Makes a change, and repeats it after the user has given the token. */
+export async function withToken<T>(change: () => Promise<T>): Promise<T> {
+  try {
+    return await change()
+  } catch (error) {
+    if (!needsToken(error)) throw error
+  }
+  const form = (agree: () => void) => (
+    <TokenForm action="Continue" onOpen={agree}>
+      <Cancel />
+    </TokenForm>
+  )
+  await ask(TITLE, form, 'it needs the token of this member')
+  return await change()
+}
+
+export function Locked({ onOpen }: { readonly onOpen: () => void }) {
+  return (
+    <section>
+      <h1>{TITLE}</h1>
+      <TokenForm action="Open" onOpen={onOpen} />
+    </section>
+  )
+}
+
+interface TokenFormProps {
+  readonly action: string
+  readonly onOpen: () => void
+  /** Further buttons. */
+  readonly children?: ComponentChildren
+}
+
+const WRONG = 'that is not the token of this agent'
+/** The agent accepts no other token, and a browser refuses to send some other characters. */
+const TOKEN = /^[\w-]+$/
+
+function TokenForm({ action, onOpen, children }: TokenFormProps) {
+  const token = useSignal('')
+  const problem = useSignal('')
+  const submit = async (event: Event): Promise<void> => {
+    event.preventDefault()
+    const given = token.value.trim()
+    try {
+      if (!TOKEN.test(given)) throw new ApiError(401, WRONG)
+      await request('POST', 'session', { headers: { Authorization: `Bearer ${given}` } })
+      onOpen()
+    } catch (error) {
+      if (!(error instanceof ApiError)) throw error
+      problem.value = needsToken(error) ? WRONG : error.message
+    }
+  }
+  return (
+    <>
+      <p>
+        In an application, it is the option <code>token</code> of <code>serveAgent</code>. For an
+        agent, it is in the file of <code>--http-token-file</code>. Without either, it is in the
+        state folder of the user: <code>~/.local/state/hearsay/agents/PID.token</code>
+      </p>
+      <form class="filters" onSubmit={submit}>
+        <label>
+          Token{' '}
+          <input
+            type="password"
+            autocomplete="current-password"
+            autofocus
+            required
+            value={token.value}
+            onInput={({ currentTarget }) => {
+              token.value = currentTarget.value
+            }}
+          />
+        </label>
+        <button type="submit">{action}</button>
+        {children}
+      </form>
+      <p class="bad" role="alert">
+        {problem}
+      </p>
+    </>
+  )
+}
