@@ -8,6 +8,7 @@ export const SLOW: readonly string[] = [
   'test/agent/connections.test.ts',
   'test/agent/doctor-release.test.ts',
   'test/agent/kv-invalid-input.test.ts',
+  'test/agent/kv-lists.test.ts',
   'test/agent/kv.test.ts',
   'test/agent/pictures.test.ts',
   'test/agent/plan.test.ts',

@@ -197,6 +197,7 @@ function stateOf(parts: ReturnType<typeof addMessaging>): StateOfNode {
   return new StateOfNode({
     ...new StateCommands({ commands, clock, faults, settled, peerNames, isJoining, joined }),
     ...{ aloneAfterMs, clock, faults, joined, logger, peerNames, selfName },
+    limits: parts.limits,
     reads: machine.state,
     request: messenger.request,
     onRequest: messenger.onRequest,

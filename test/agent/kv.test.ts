@@ -279,6 +279,17 @@ describe('kv watch', () => {
     ])
   })
 
+  test('begins with the keys that kv ls lists', async () => {
+    await using agent = await withKeys()
+    for (const scope of ['--nodes', '--node dan']) {
+      const keysOf = async (words: string) => {
+        const lines = (await agent.ask(`kv ${words} ${scope}`)).out.trimEnd().split('\n')
+        return lines.map((line) => JSON.parse(line)).map(({ node, key }) => `${node} ${key}`)
+      }
+      expect(await keysOf('watch --initial --timeout 1s')).toEqual(await keysOf('ls -o ndjson'))
+    }
+  })
+
   test('exits with 130 on Ctrl-C, and with 5 if --count was not reached in time', async () => {
     await using agent = await withKeys()
     const { screen, ended } = await following(agent, 'kv watch --node bob', true)

@@ -10,7 +10,9 @@ test('a key with the latest expiry that a member can send does not end the proce
     yield { kind: 'set', ...key, expiresMs: Number.MAX_SAFE_INTEGER }
   }
   const state = { watch } as unknown as NodeState
-  const cursor = new StateLogs({ state, name: 'a', nowMs: () => 0 }).own().cursor(undefined)
+  const cursor = new StateLogs({ state, name: 'a', nowMs: () => 0 })
+    .own(undefined)
+    .cursor(undefined)
   await new Promise(setImmediate)
   expect(cursor.take().map(({ json }) => JSON.parse(json).expires)).toEqual([
     '+275760-09-13T00:00:00.000Z',

@@ -3,6 +3,7 @@
 import type { CommandContext, RunCommand } from '../command.ts'
 import { CommandError, type Exit, exits } from '../contract.ts'
 import { acksQuery, answerMs, exitOfAcks, syncQuery } from '../kv/acks.ts'
+import { exitOfList, WHOLE } from '../kv/whole-list.ts'
 import { listed, plural, visible } from '../terminal/text.ts'
 
 /** Adds elements to a set. */
@@ -15,7 +16,7 @@ export const kvRemove: RunCommand = async (context) =>
 /** Prints the elements of a set, one a line. */
 export const kvMembers: RunCommand = async (context) => {
   const { print, arguments: args } = context
-  const question = { query: syncQuery(context), timeoutMs: answerMs(context) }
+  const question = { query: { ...syncQuery(context), ...WHOLE }, timeoutMs: answerMs(context) }
   const set = await context.agent().ask('elements', { param: args[0] ?? '', ...question })
   const names = set.elements
   print.answer({
@@ -25,11 +26,10 @@ export const kvMembers: RunCommand = async (context) => {
     names,
     text: () => {
       for (const element of names) print.line(visible(element))
-      const rest = set.more === 0 ? '' : `, and ${set.more} more`
-      print.talk(print.paintTalk('dim', `${plural(names.length, 'element')}${rest}`))
+      print.talk(print.paintTalk('dim', plural(names.length, 'element')))
     },
   })
-  return exits.done
+  return exitOfList(print, set.more, 'read the set with values() in a program')
 }
 
 async function change(

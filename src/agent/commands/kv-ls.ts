@@ -7,6 +7,7 @@ import { LIST_MAX } from '../http/state-shapes.ts'
 import { isInternalMap } from '../internal-maps.ts'
 import { answerMs, syncQuery } from '../kv/acks.ts'
 import { type KeyScope, scopeOf } from '../kv/key-scope.ts'
+import { exitOfList, WHOLE } from '../kv/whole-list.ts'
 import { ownKeysTable, sharedKeysTable } from '../terminal/keys-table.ts'
 import type { Printer } from '../terminal/printer.ts'
 import type { Table } from '../terminal/table.ts'
@@ -18,26 +19,34 @@ export const kvLs: RunCommand = async (context) => {
   const limit = limitOf(textFlag(context.flags, 'limit'))
   const query = {
     prefix: context.arguments[0] ?? '',
-    ...(limit === undefined ? {} : { limit }),
+    ...(limit === undefined ? WHOLE : { limit }),
     ...syncQuery(context),
   }
   const question = { query, timeoutMs: answerMs(context) }
   const client = context.agent()
+  const { print } = context
+  let more: number
   if (scope.kind === 'map') {
     const list = await client.ask('sharedKeys', { param: scope.map, ...question })
     const isSaid = list.keys.length === 0 || context.flags.map === undefined
     const where = isSaid ? await otherMapsText(client, scope.map) : ''
-    printList(list, sharedKeysTable(list.keys, list.at), context.print, where)
+    printList(list, sharedKeysTable(list.keys, list.at), print, where)
+    more = list.more
   } else {
     const list = await ownKeysFrom(client, scope, question)
-    printList(list, ownKeysTable(list.keys, list.at), context.print)
+    printList(list, ownKeysTable(list.keys, list.at), print)
+    more = list.more
   }
+  if (limit === undefined) return exitOfList(print, more, 'give a prefix')
+  // The table has this in its last line.
+  if (more > 0 && print.format !== 'text' && print.format !== 'wide')
+    print.talk(`--limit ${limit} leaves out ${more} more`)
   return exits.done
 }
 
 /** Names the other maps that have keys, so that nobody takes one map for all. Empty if there is none. */
 async function otherMapsText(client: AgentClient, map: string): Promise<string> {
-  const { maps } = await client.ask('sharedMaps')
+  const { maps } = await client.ask('sharedMaps', { query: WHOLE })
   const others = maps
     .filter(({ type, name }) => type === 'map' && name !== map && !isInternalMap(name))
     .map(({ name, keys }) => `${visible(name)} (${keys})`)
@@ -60,7 +69,7 @@ function printList(list: List, table: Table, print: Printer, where = ''): void {
     names: keys.map(({ key }) => key),
     text: () => {
       print.table(table)
-      const rest = more === 0 ? '' : `, and ${more} more; give a prefix or a higher --limit`
+      const rest = more === 0 ? '' : `, and ${more} more`
       print.talk(print.paintTalk('dim', `${plural(keys.length, 'key')}${where}${rest}`))
     },
   })

@@ -1,13 +1,13 @@
 // `hearsay kv maps [PREFIX]`: lists the shared maps, counters, sets and so on that have keys.
 
 import type { RunCommand } from '../command.ts'
-import { exits } from '../contract.ts'
+import { exitOfList, WHOLE } from '../kv/whole-list.ts'
 import { sizeText } from '../size-text.ts'
 import { plural } from '../terminal/text.ts'
 
 /** Prints a row for each of them. */
 export const kvMaps: RunCommand = async ({ print, agent, arguments: [prefix = ''] }) => {
-  const list = await agent().ask('sharedMaps', { query: { prefix } })
+  const list = await agent().ask('sharedMaps', { query: { prefix, ...WHOLE } })
   const { kind, maps, more } = list
   const rows = maps.map(({ type, name, keys, sizeBytes }) => [
     name,
@@ -22,9 +22,8 @@ export const kvMaps: RunCommand = async ({ print, agent, arguments: [prefix = ''
     names: maps.map(({ name }) => name),
     text: () => {
       print.table({ columns: ['NAME', 'TYPE', 'KEYS', 'SIZE'], rows })
-      const rest = more === 0 ? '' : `, and ${more} more; give a prefix`
-      print.talk(print.paintTalk('dim', `${plural(maps.length, 'name')}${rest}`))
+      print.talk(print.paintTalk('dim', plural(maps.length, 'name')))
     },
   })
-  return exits.done
+  return exitOfList(print, more, 'give a prefix')
 }

@@ -12,8 +12,6 @@ const LIMITS = { entries: 1000, bytes: 1_048_576 }
 
 /** The key or topic that an item is about, for readers that follow only some. */
 export interface Subject {
-  /** The member that owns the key; undefined for a shared key. */
-  readonly node: string | undefined
   readonly key: string
 }
 

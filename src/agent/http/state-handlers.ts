@@ -100,7 +100,8 @@ function listOf(
   }
 }
 
-function livingOf({ node }: AgentSide): readonly string[] {
+/** The names of the alive and suspect members, sorted. */
+export function livingOf({ node }: AgentSide): readonly string[] {
   return node
     .members({ status: ['alive', 'suspect'] })
     .map(({ name }) => name)

@@ -1,6 +1,6 @@
 // Watches of replicated state that all readers share. From the first reader on, one watch of the
-// node for own keys, and one for each shared map, fills a log with ids. A reader is a position in
-// that log, as with events.
+// node fills a log with ids: for the own keys of all living members, for those of one member, or for a
+// shared map. A reader is a position in that log, as with events.
 
 import { BoundedMap } from '../../core/base/bounded-map.ts'
 import type { NodeState } from '../../host/api/state-api.ts'
@@ -11,7 +11,7 @@ import type { StreamItem } from './shapes.ts'
 import { sharedChangeJson } from './shared-views.ts'
 import { stateChangeJson } from './state-views.ts'
 
-/** Largest number of shared maps watched at a time; then the least recently requested ends. */
+/** Largest number of shared maps, and of members, watched at a time; then the least recently requested ends. */
 const MAPS_MAX = 32
 
 export interface StateLogParts {
@@ -24,7 +24,6 @@ export interface StateLogParts {
 /** The common fields of all changes; a `gap` has only `kind`. */
 interface Change {
   readonly kind: string
-  readonly node?: string
   readonly key?: string
 }
 
@@ -33,6 +32,7 @@ type Seen = { readonly at: string; readonly seenBy: string }
 export class StateLogs {
   readonly #parts: StateLogParts
   readonly #mapByName = new BoundedMap<string, Following>(MAPS_MAX)
+  readonly #ownByNode = new BoundedMap<string, Following>(MAPS_MAX)
   #own: Following | undefined
   #isClosed = false
 
@@ -40,11 +40,17 @@ export class StateLogs {
     this.#parts = parts
   }
 
-  /** Returns the log of own keys, which receives all changes from now on. */
-  own(): EventLog {
+  /** Returns the log of the own keys of one member, or of all living ones. It receives all changes from now on. */
+  own(node: string | undefined): EventLog {
     const { state } = this.#parts
-    this.#own ??= this.#follow((signal) => state.watch({ signal }), stateChangeJson)
-    return this.#own.log
+    const follow = () => this.#follow((signal) => state.watch({ node, signal }), stateChangeJson)
+    if (node === undefined) {
+      this.#own ??= follow()
+      return this.#own.log
+    }
+    const following = this.#ownByNode.get(node) ?? follow()
+    this.#ownByNode.setNewest(node, following)?.end()
+    return following.log
   }
 
   /** Returns the log of a shared map, which receives all changes from now on. */
@@ -63,7 +69,7 @@ export class StateLogs {
   /** Ends the streams of all readers. */
   close(): void {
     this.#isClosed = true
-    for (const { end } of [...this.#mapByName.values()]) end()
+    for (const { end } of [...this.#mapByName.values(), ...this.#ownByNode.values()]) end()
     this.#own?.end()
   }
 
@@ -81,8 +87,8 @@ export class StateLogs {
     if (this.#isClosed) end()
     const follow = async () => {
       for await (const change of watch(ending.signal)) {
-        const { node, key } = change
-        const subject = key === undefined ? undefined : { node, key }
+        const { key } = change
+        const subject = key === undefined ? undefined : { key }
         log.add(toJson(change, { at: timestamp(nowMs()), seenBy }), subject)
       }
     }

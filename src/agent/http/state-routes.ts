@@ -12,6 +12,9 @@ const CHANGES = `| kind | further fields |
 | \`shared-delete\`, \`shared-expire\` | \`map\`, \`key\` |
 | \`gap\` | \`missed\`: how many changes are missing. Read the keys again. |
 
+Without \`node\` and \`map\`, the stream has the own keys of all alive and suspect members. A member that fails or leaves gets
+a \`state-delete\` for each key, and a \`state-set\` if it returns.
+
 If a key changes several times at once, only the last change is sent. With \`initial=true\` the stream begins with
 the existing keys again if it is resumed after a gap.`
 

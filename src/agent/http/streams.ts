@@ -13,6 +13,7 @@ import { refuse } from './guard.ts'
 import type { QueryOf, StreamRouteId } from './routes.ts'
 import type { StreamItem } from './shapes.ts'
 import { entryOf, sharedChangeJson } from './shared-views.ts'
+import { livingOf } from './state-handlers.ts'
 import { stateChangeJson } from './state-views.ts'
 import { topicStream } from './topic-stream.ts'
 
@@ -50,11 +51,8 @@ export const streamSources: StreamSources = {
       const message = 'node: keys of a map do not belong to a member; leave out node or map'
       throw new Refused(refuse(400, 'bad-request', message))
     }
-    const log = map === undefined ? agent.stateLogs.own() : agent.stateLogs.map(map)
-    const isWanted = ({ subject }: LoggedItem) =>
-      subject !== undefined &&
-      (node === undefined || subject.node === node) &&
-      subject.key.startsWith(prefix)
+    const log = map === undefined ? agent.stateLogs.own(node) : agent.stateLogs.map(map)
+    const isWanted = ({ subject }: LoggedItem) => subject?.key.startsWith(prefix) === true
     const resumes = lastId !== undefined && log.holdsAllSince(lastId)
     if (query.initial !== 'true' || resumes) return { log, lastId, isWanted }
     // Send the present state first. A reader that missed changes gets a gap before it, upon which
@@ -70,7 +68,7 @@ function* ownKeys(
   node: string | undefined,
   prefix: string,
 ): Generator<StreamItem> {
-  const nodes = node === undefined ? agent.node.members().map(({ name }) => name) : [node]
+  const nodes = node === undefined ? livingOf(agent) : [node]
   for (const one of nodes) {
     const { keys, get } = agent.node.state.of(one)
     // While a slow reader reads, hold only the names, not copies of all values.

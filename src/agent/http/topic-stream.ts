@@ -61,7 +61,7 @@ async function subscribe({ node, nowMs }: AgentSide, name: string, log: EventLog
   const add = (kind: string, fields: object) =>
     log.add(
       { apiVersion, kind, at: timestamp(nowMs()), seenBy: node.name, topic: name, ...fields },
-      { node: undefined, key: name },
+      { key: name },
     )
   await node.ready({ timeoutMs: JOIN_MS })
   const unsubscribe = await topic.subscribe(({ from, headers, payload }) => {

@@ -71,7 +71,7 @@ export const kvRows: readonly CommandRow[] = [
       node,
       nodes,
       sync,
-      { flags: '--limit <n>', help: 'list at most this number of keys; 10000 by default' },
+      { flags: '--limit <n>', help: 'list at most this number of keys; all by default' },
     ],
     takes: ['output', 'agent'],
     timeout: READ_TIMEOUT,

@@ -96,7 +96,7 @@ export type KeysOf = Pick<OwnKeys, 'get' | 'entries' | 'keys'>
 export interface StateWatchOptions {
   /** Keys that begin with this. Default: all. */
   readonly prefix?: string | undefined
-  /** Only the keys of this member. */
+  /** Only the keys of this member, also after it has failed or left. */
   readonly node?: string | undefined
   /** Begins with a `set` for each key that exists. */
   readonly initial?: boolean | undefined
@@ -122,8 +122,9 @@ export interface NodeState extends SharedValues {
    */
   readonly query: (prefix?: string) => readonly StateKey[]
   /**
-   * Changes of members' own keys to loop over. Up to 10 000 keys wait for a slow loop; a `gap` says how many changes were
-   * dropped.
+   * Changes of members' own keys to loop over. Like `query`, it covers the alive and suspect members: one that fails or
+   * leaves gets a `delete` for each key, and a `set` if it returns. Up to 10 000 keys wait for a slow loop; a `gap` says
+   * how many changes were dropped.
    * @example
    * for await (const change of node.state.watch({ prefix: 'load', initial: true })) {
    *   if (change.kind === 'set') console.log(change.node, change.text)

@@ -190,11 +190,15 @@ export function checkListOfTexts(what: string, value: unknown): void {
 export function checkMapName(value: unknown): void {
   checkUnicode('name', value)
   const name = String(value)
-  const sizeBytes = encoder.encode(name).length
-  if (sizeBytes >= 1 && sizeBytes <= MAP_NAME_BYTES_MAX && !name.includes('\u0000')) return
+  if (isMapName(name)) return
   throw configError(
     `name: 1 to ${MAP_NAME_BYTES_MAX} bytes without a NUL character expected, got ${show(name)}`,
   )
+}
+
+export function isMapName(name: string): boolean {
+  const sizeBytes = encoder.encode(name).length
+  return sizeBytes >= 1 && sizeBytes <= MAP_NAME_BYTES_MAX && !name.includes('\u0000')
 }
 
 /** Checks a number with `fits`; `expected` describes the valid ones. */

@@ -21,6 +21,9 @@ export const COST_BYTES = {
   loop: 1408,
   /** A message in the buffer of one more loop. */
   unread: 80,
+  /** A changed key that a watch has not read, and one of those that it begins with. */
+  change: 160,
+  initialKey: 64,
   /** A topic in the list of another member. */
   listedTopic: 80,
   fetch: 4096,
@@ -78,6 +81,12 @@ export class Budget {
   remove(costBytes: number): void {
     this.entries--
     this.#change(-costBytes)
+  }
+
+  /** Replaces the count, for a table that knows its size. */
+  set(entries: number, costBytes: number): void {
+    this.entries = entries
+    this.#change(costBytes - this.bytes)
   }
 
   /** Gives back all that this part has counted. */

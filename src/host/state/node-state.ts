@@ -13,8 +13,7 @@ import type { NodeState } from '../api/state-api.ts'
 import type { Waiting } from '../api/waiting-api.ts'
 import type { Clock } from '../base/clock.ts'
 import { codecs } from '../base/codecs.ts'
-import type { Part } from '../base/part.ts'
-import type { Faults } from '../reports/faults/faults.ts'
+import type { MemberChange, Part } from '../base/part.ts'
 import { MAP_READERS, READABLE_REQUEST } from './map-readers.ts'
 import { OwnState } from './own-keys.ts'
 import { SharedState } from './shared.ts'
@@ -24,13 +23,14 @@ import { explainKey } from './state-explain.ts'
 import { laggardsOf, listShared } from './state-listing.ts'
 import { type StateReadyParts, stateReady } from './state-ready.ts'
 import { Vouching, type VouchingParts } from './vouching.ts'
+import type { WatchersParts } from './watchers.ts'
 
 export interface NodeStateParts
   extends StateAsker,
     CompareParts,
+    WatchersParts,
     Omit<VouchingParts, 'isFetching'> {
   readonly clock: Clock
-  readonly faults: Faults
   readonly selfName: string
   readonly aloneAfterMs?: number | undefined
   readonly reads: StateReads
@@ -70,6 +70,10 @@ export class StateOfNode implements Part {
   hear(notice: StateNotice): void {
     if (notice.kind === 'state') this.#own.hear(notice)
     else this.#shared.hear(notice)
+  }
+
+  memberChanged(notice: MemberChange): void {
+    this.#own.memberChanged(notice)
   }
 
   /** Ends all watches. Calls of `ready` that wait for a key reject with `why`. */

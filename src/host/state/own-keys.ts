@@ -21,17 +21,14 @@ import {
   checkWriteOptions,
   readFlag,
 } from '../base/arguments.ts'
-import type { Clock } from '../base/clock.ts'
 import { checkNames } from '../base/option-names.ts'
+import type { MemberChange } from '../base/part.ts'
 import { payloadText, valueBytes } from '../base/payload.ts'
-import type { Faults } from '../reports/faults/faults.ts'
 import type { StateAsker } from './state-commands.ts'
-import { Watchers } from './watchers.ts'
+import { Watchers, type WatchersParts } from './watchers.ts'
 
-export interface OwnStateParts {
+export interface OwnStateParts extends WatchersParts {
   readonly selfName: string
-  readonly clock: Clock
-  readonly faults: Faults
   readonly logger: Logger
   readonly reads: StateReads
   readonly memberView: (name: string) => MemberView | undefined
@@ -40,14 +37,18 @@ export interface OwnStateParts {
   readonly wallOffsetMs: () => Millis
 }
 
-type KeyedChange = Exclude<StateChange, { kind: 'gap' }>
+interface KeyChange {
+  readonly kind: 'set' | 'delete' | 'expire'
+  readonly node: string
+  readonly key: string
+}
 
-/** The topic of the watches over one member, or over all. */
+/** The topic of the watches over one member, or over all living ones. */
 const topicOf = (node: string | undefined) => (node === undefined ? 'all' : `member ${node}`)
 
 export class OwnState {
   readonly #parts: OwnStateParts
-  readonly watchers: Watchers<KeyedChange>
+  readonly watchers: Watchers<KeyChange>
 
   constructor(parts: OwnStateParts) {
     this.#parts = parts
@@ -87,12 +88,12 @@ export class OwnState {
     checkWatchOptions(options)
     checkNames('ownWatch', options)
     const { prefix = '', node, signal } = options
-    return this.watchers.open<KeyedChange>(topicOf(node), {
+    return this.watchers.open(topicOf(node), {
       prefix,
       signal,
       keyOf: ({ node, key }) => `${node}\n${key}`,
       initial: readFlag('initial', options) ? this.#initial(prefix, node) : [],
-      convert: (change) => change,
+      read: (change) => this.#read(change, node === undefined),
     })
   }
 
@@ -102,16 +103,20 @@ export class OwnState {
   hear({ node, changes }: Extract<Notice, { kind: 'state' }>): void {
     if (this.watchers.isEmpty) return
     const topics = [topicOf(undefined), topicOf(node)]
-    for (const { kind, key } of changes) {
-      const interested = topics.flatMap((topic) => this.watchers.of(topic, key))
-      if (interested.length === 0) continue
-      const item = this.#parts.reads.get(node, key)
-      // The key may have changed again by now; then that change follows.
-      const change: KeyedChange | undefined =
-        kind !== 'set' ? { kind, node, key } : item && { kind, ...this.#keyOf(node, item) }
-      if (change === undefined) continue
-      for (const watcher of interested) watcher.push(change)
-    }
+    for (const { kind, key } of changes) this.#push(topics, { kind, node, key })
+  }
+
+  /** A watch over all members agrees with `query`: their keys come and go with them. */
+  memberChanged({ change, member: { name } }: MemberChange): void {
+    const isGone = change === 'failed' || change === 'leave'
+    if (this.watchers.isEmpty || !(isGone || change === 'join')) return
+    for (const { key } of this.#parts.reads.items(name, ''))
+      this.#push([topicOf(undefined)], { kind: isGone ? 'delete' : 'set', node: name, key })
+  }
+
+  #push(topics: readonly string[], change: KeyChange): void {
+    for (const topic of topics)
+      for (const watcher of this.watchers.of(topic, change.key)) watcher.push(change)
   }
 
   // ---- writing ------------------------------------------------------------------------
@@ -147,19 +152,28 @@ export class OwnState {
       .sort((one, other) => (one.key < other.key ? -1 : 1))
   }
 
-  #initial(prefix: string, node: string | undefined) {
-    const nodes = node === undefined ? this.#parts.reads.nodes() : [node]
-    return nodes
-      .flatMap((one) => this.#entries(one, prefix))
-      .map((item) => ({ kind: 'set', ...item }) as const)
+  #initial(prefix: string, named: string | undefined): readonly KeyChange[] {
+    return (named === undefined ? this.#living() : [named]).flatMap((node) =>
+      this.of(node)
+        .keys(prefix)
+        .map((key) => ({ kind: 'set', node, key }) as const),
+    )
+  }
+
+  /** The key or its member may have changed again by now; then that change follows. */
+  #read({ kind, node, key }: KeyChange, isOfLiving: boolean) {
+    if (kind !== 'set') return { kind, node, key }
+    const item = isOfLiving && !this.#isLiving(node) ? undefined : this.#parts.reads.get(node, key)
+    return item && { kind, ...this.#keyOf(node, item) }
   }
 
   #living(): readonly string[] {
-    const isLiving = (name: string) => {
-      const status = this.#parts.memberView(name)?.status
-      return status === 'alive' || status === 'suspect'
-    }
-    return this.#parts.reads.nodes().filter(isLiving).sort()
+    return this.#parts.reads.nodes().filter(this.#isLiving).sort()
+  }
+
+  readonly #isLiving = (name: string): boolean => {
+    const status = this.#parts.memberView(name)?.status
+    return status === 'alive' || status === 'suspect'
   }
 
   #keyOf(node: string, { key, value, version, expiresMs }: StateItem): StateKey {

@@ -62,8 +62,6 @@ function open<T>(
   }
 }
 
-const keyOf = ({ key }: { readonly key: string }) => key
-
 /** The result of an update that wrote nothing. */
 const NOTHING_DONE: Written = { acked: 1, needed: 1 }
 
@@ -203,7 +201,6 @@ function mapView<T>(
       return entry && { kind: 'set', ...entry }
     },
     gone: (key, kind) => ({ kind, key }),
-    keyOf,
   }
 }
 
@@ -227,7 +224,6 @@ export function sharedMulti<T>(parts: CodedParts<T>, map: string): SharedMulti<T
       return entry && { kind: 'set', ...entry }
     },
     gone: (key) => ({ kind: 'delete', key }),
-    keyOf,
   }
   return {
     name: map,
@@ -269,7 +265,6 @@ export function sharedCustom<T>(parts: CustomParts<T>, map: string): SharedCusto
       return box && { kind: 'set', key, value: box.value }
     },
     gone: (key) => ({ kind: 'delete', key }),
-    keyOf,
   }
   return {
     name: map,

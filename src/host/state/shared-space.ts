@@ -22,6 +22,8 @@ import type { Watchers } from './watchers.ts'
 /** A map of one kind. */
 type Space = Omit<SlotPlace, 'key'>
 
+export type KeyChange = Pick<SharedChange, 'kind' | 'key'>
+
 /** The topic of the watches over a map. */
 export const topicOf = ({ lattice, map }: Space) => `${lattice} ${map}`
 
@@ -35,7 +37,7 @@ export interface SharedWrite {
 
 export interface SharedParts {
   readonly reads: Pick<StateReads, 'slot' | 'valueView' | 'map' | 'keys'>
-  readonly watchers: Watchers<SharedChange>
+  readonly watchers: Watchers<KeyChange>
   /** Gives a write to the core; rejects if it fails. */
   readonly write: (write: SharedWrite) => Promise<Written>
 }
@@ -49,8 +51,6 @@ export interface View<K extends SlotValue['kind'], C> {
   readonly set: (key: string, value: ValueOf<K>, item: SharedItem) => C | undefined
   /** The change for a key that is gone. */
   readonly gone: (key: string, kind: 'delete' | 'expire') => C | undefined
-  /** Of changes with the same key, only the last one is kept. */
-  readonly keyOf: (change: C) => string
 }
 
 export class SharedSpace<K extends SlotValue['kind']> {
@@ -110,23 +110,25 @@ export class SharedSpace<K extends SlotValue['kind']> {
     checkWatchOptions(options)
     checkNames('watch', options)
     const { prefix = '', signal } = options
+    const keys = readFlag('initial', options) ? this.keys(prefix) : []
     return this.#parts.watchers.open<C>(topicOf(this.#space), {
       prefix,
       signal,
-      keyOf: view.keyOf,
-      initial: readFlag('initial', options) ? this.list(prefix, view.set) : [],
-      convert: (change) => this.#convert(view, change),
+      keyOf: ({ key }) => key,
+      initial: keys.map((key) => ({ kind: 'set', key })),
+      read: (change, isInitial) => this.#read(view, change, isInitial),
     })
   }
 
-  #convert<C>(view: View<K, C>, { kind, key }: SharedChange): C | undefined {
+  #read<C>(view: View<K, C>, { kind, key }: KeyChange, isInitial: boolean): C | undefined {
     if (kind !== 'set') return view.gone(key, kind)
     const found = this.find(key)
     // The key may have changed again by now; then that change follows. Values that the application
     // merges are never deleted, so a missing one could not be merged here.
     if (found === undefined && this.#kind !== 'custom') return undefined
+    const change = found && view.set(key, found.value, found.item)
     // The reader must not keep the old value, because reads no longer return it.
-    return (found && view.set(key, found.value, found.item)) ?? view.gone(key, 'delete')
+    return change ?? (isInitial ? undefined : view.gone(key, 'delete'))
   }
 
   #valued(item: SharedItem | undefined) {

@@ -16,7 +16,7 @@ const ALONE = ''
 const always = <T>(value: T) => ({ kind: 'set', value }) as const
 
 /** How a single value reports its changes: it is never deleted. */
-const single = { gone: () => undefined, keyOf: () => ALONE }
+const single = { gone: () => undefined }
 
 export function sharedCounter(parts: SharedParts, map: string): SharedCounter {
   const space = new SharedSpace(parts, 'counter', map)
@@ -79,7 +79,6 @@ export function sharedSet(parts: SharedParts, map: string): SharedSet {
   const view: View<'element', ElementChange> = {
     set: (element) => ({ kind: 'add', element }),
     gone: (element) => ({ kind: 'remove', element }),
-    keyOf: ({ element }) => element,
   }
   return {
     name: map,

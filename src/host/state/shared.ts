@@ -1,19 +1,18 @@
 // Creates the handles of all shared values of a node, passes changes from the core to them, and
 // passes their writes to the core.
 
-import type { Millis, Notice, SharedChange, StateReads } from '../../core/index.ts'
+import type { Millis, Notice, StateReads } from '../../core/index.ts'
 import type { Logger } from '../api/node-api.ts'
 import type { Codec, CustomOptions, MapOptions, SharedValues } from '../api/shared-api.ts'
 import type { Written } from '../api/shared-kinds-api.ts'
 import { checkFunction, checkMapName, checkStateOptions, isObject } from '../base/arguments.ts'
-import type { Clock } from '../base/clock.ts'
 import { checkedCodec, codecOf, codecs, isBuiltInCodec } from '../base/codecs.ts'
 import { exactJson } from '../base/json.ts'
 import { checkNames } from '../base/option-names.ts'
 import { messageOf } from '../base/thrown.ts'
 import { warnOnce } from '../base/warning-limit.ts'
 import { cutText } from '../network/links/slab.ts'
-import type { Faults, UnreadableValue } from '../reports/faults/faults.ts'
+import type { UnreadableValue } from '../reports/faults/faults.ts'
 import { type LawTrial, type MergeFault, MergeRules } from './custom-merge.ts'
 import { MapReaders } from './map-readers.ts'
 import { MapSchema } from './map-schema.ts'
@@ -24,14 +23,12 @@ import {
   sharedMap,
   sharedMulti,
 } from './shared-maps.ts'
-import { type SharedParts, type SharedWrite, topicOf } from './shared-space.ts'
+import { type KeyChange, type SharedParts, type SharedWrite, topicOf } from './shared-space.ts'
 import { sharedCounter, sharedExtreme, sharedFlag, sharedSet } from './shared-values.ts'
 import type { StateAsker } from './state-commands.ts'
-import { Watchers } from './watchers.ts'
+import { Watchers, type WatchersParts } from './watchers.ts'
 
-export interface SharedStateParts extends Pick<StateAsker, 'write' | 'tell'> {
-  readonly clock: Clock
-  readonly faults: Faults
+export interface SharedStateParts extends Pick<StateAsker, 'write' | 'tell'>, WatchersParts {
   readonly reads: StateReads
   readonly unixMs: () => Millis
   readonly logger: Logger
@@ -41,7 +38,7 @@ export interface SharedStateParts extends Pick<StateAsker, 'write' | 'tell'> {
 
 export class SharedState implements SharedValues {
   readonly #parts: SharedStateParts
-  readonly watchers: Watchers<SharedChange>
+  readonly watchers: Watchers<KeyChange>
   readonly readers = new MapReaders()
   readonly #shared: SharedParts
   readonly #rulesByMap = new Map<string, LawTrial>()

@@ -5,7 +5,14 @@ import { HearsayError } from '../../core/index.ts'
 import type { Logger, Waiting } from '../api/node-api.ts'
 import type { StateReady, StateReadyOptions, Synced } from '../api/shared-api.ts'
 import type { SharedMap } from '../api/shared-kinds-api.ts'
-import { checkListOfTexts, checkWaiting, configError, readFlag, show } from '../base/arguments.ts'
+import {
+  checkListOfTexts,
+  checkWaiting,
+  configError,
+  isMapName,
+  readFlag,
+  show,
+} from '../base/arguments.ts'
 import { isTimeout, pause, wait, waitAtMost } from '../base/async/waiting.ts'
 import { checkNames } from '../base/option-names.ts'
 import { messageOf } from '../base/thrown.ts'
@@ -51,7 +58,7 @@ export async function stateReady(
   const defaultMs = READY_MS + (isRequired ? (parts.aloneAfterMs ?? 0) : 0)
   const { timeoutMs = defaultMs, keys = [], signal } = options
   checkListOfTexts('keys', keys)
-  const wanted = keys.map(wantedOf)
+  const wanted = keys.map(meaningsOf)
   const endMs = parts.clock.now() + timeoutMs
   const left = () => ({ signal, timeoutMs: Math.max(0, endMs - parts.clock.now()) })
   let peersSynced = 0
@@ -150,37 +157,46 @@ interface Wanted {
   readonly key: string
 }
 
-/** Splits `map/key` at the first slash. Neither part may be empty. */
-function wantedOf(path: string): Wanted {
-  const slash = path.indexOf('/')
-  if (slash > 0 && slash < path.length - 1) {
-    return { map: path.slice(0, slash), key: path.slice(slash + 1) }
+/** The keys that `map/key` can mean, since both parts may contain slashes. Neither part may be empty. */
+function meaningsOf(path: string): readonly Wanted[] {
+  const meanings: Wanted[] = []
+  for (
+    let at = path.indexOf('/', 1);
+    at > 0 && at < path.length - 1;
+    at = path.indexOf('/', at + 1)
+  ) {
+    const map = path.slice(0, at)
+    if (!isMapName(map)) break
+    meanings.push({ map, key: path.slice(at + 1) })
   }
+  if (meanings.length > 0) return meanings
   throw configError(`keys: a key of a shared map expected, as map/key, got ${show(path)}`)
 }
 
-/** Waits until a key of a map exists. */
+/** Waits until one of these keys exists. */
 async function present(
   { clock, rawMap, whyEnded }: StateReadyParts,
-  { map, key }: Wanted,
+  meanings: readonly Wanted[],
   waiting: StateReadyOptions,
 ): Promise<void> {
-  const { has, watch } = rawMap(map)
-  if (has(key)) return
+  const isThere = () => meanings.some(({ map, key }) => rawMap(map).has(key))
+  if (isThere()) return
   const follow = async (changes: AsyncIterable<unknown>) => {
     // Looks at the map, since the change of this key may be lost in a gap.
-    for await (const _ of changes) if (has(key)) return
+    for await (const _ of changes) if (isThere()) return
     const why = whyEnded()
     if (why !== undefined) throw why
   }
   await wait<void>({
     clock,
     waiting,
-    what: `key ${map}/${key}`,
+    what: `key ${meanings[0]?.map}/${meanings[0]?.key}`,
     begin: ({ resolve, reject }) => {
-      const changes = watch({ prefix: key })
-      follow(changes).then(resolve, reject)
-      return () => void changes.return?.()
+      const watches = meanings.map(({ map, key }) => rawMap(map).watch({ prefix: key }))
+      Promise.race(watches.map(follow)).then(resolve, reject)
+      return () => {
+        for (const changes of watches) void changes.return?.()
+      }
     },
   })
 }

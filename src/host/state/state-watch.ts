@@ -1,9 +1,10 @@
-// Changes of state as an async iterator. Only the last change of each key is stored, so a slow
-// reader needs limited memory. Beyond the limit, all stored changes are dropped, and the next read
-// returns a `gap`.
+// Changes of state as an async iterator. It stores only which keys have changed, and looks their values up
+// when they are read. So the memory of a slow reader does not depend on the size of values. Beyond its
+// limit or the budget, all stored changes are dropped, and the next read returns a `gap`.
 
 import { DONE, Reading, type ReadingOptions } from '../base/async/iterator-end.ts'
 import { LatestQueue } from '../base/async/latest-queue.ts'
+import { type Budget, COST_BYTES } from '../base/budget.ts'
 
 export const WATCHED_KEYS_MAX = 10_000
 
@@ -15,11 +16,15 @@ interface Gap {
 
 type Result<T> = IteratorResult<T | Gap, undefined>
 
-export interface StateWatchParts<T> extends Pick<ReadingOptions, 'clock'> {
+export interface StateWatchParts<Change, T> extends Pick<ReadingOptions, 'clock'> {
   /** Read first, except for keys that have changed by then. */
-  readonly initial: readonly T[]
+  readonly initial: readonly Change[]
   /** Of changes with the same key, only the last one is kept. */
-  readonly keyOf: (change: T) => string
+  readonly keyOf: (change: Change) => string
+  /** Builds what the reader gets; undefined if there is nothing to report. */
+  readonly read: (change: Change, isInitial: boolean) => T | undefined
+  /** A part for this watch alone. */
+  readonly budget: Budget
   readonly signal?: AbortSignal | undefined
   /** Called once, when the watch ends. */
   readonly onEnd: () => void
@@ -27,27 +32,37 @@ export interface StateWatchParts<T> extends Pick<ReadingOptions, 'clock'> {
   readonly onDrop: (count: number, isNewGap: boolean) => void
 }
 
-/** A watch over changes of type `T`, which have no kind `gap`. */
-export class StateWatch<T> implements AsyncIterableIterator<T | Gap> {
-  readonly #parts: Omit<StateWatchParts<T>, 'initial'>
+/** A watch whose reader gets values of type `T`, which have no kind `gap`. */
+export class StateWatch<Change, T> implements AsyncIterableIterator<T | Gap> {
+  readonly #parts: Omit<StateWatchParts<Change, T>, 'initial'>
   readonly #reading: Reading<T | Gap>
-  readonly #changes = new LatestQueue<T>()
-  #initial: readonly T[]
-  #initialAt = 0
+  readonly #changes = new LatestQueue<Change>()
+  /** The next one last. */
+  #initial: Change[]
   #missed = 0
 
-  constructor({ initial, ...parts }: StateWatchParts<T>) {
+  constructor({ initial, ...parts }: StateWatchParts<Change, T>) {
     this.#parts = parts
-    this.#initial = initial
-    this.#reading = new Reading(parts)
+    this.#initial = initial.toReversed()
+    const onEnd = () => {
+      // The application may never read the rest.
+      parts.budget.close()
+      parts.onEnd()
+    }
+    this.#reading = new Reading({ ...parts, onEnd })
+    this.#keepWithinLimits()
   }
 
   /** Gives a change to a waiting reader, or stores it in place of the key's last one. */
-  push(change: T): void {
+  push(change: Change): void {
     if (this.#reading.ended) return
-    if (this.#reading.hand(change)) return
+    if (this.#reading.isAwaited) {
+      const value = this.#parts.read(change, false)
+      if (value !== undefined) this.#reading.hand(value)
+      return
+    }
     this.#changes.push(this.#parts.keyOf(change), change)
-    if (this.#changes.size > WATCHED_KEYS_MAX) this.#dropAll()
+    this.#keepWithinLimits()
   }
 
   /** Ends the watch. Stored changes can still be read. */
@@ -56,13 +71,14 @@ export class StateWatch<T> implements AsyncIterableIterator<T | Gap> {
   }
 
   next(): Promise<Result<T>> {
-    return this.#reading.next(this.#takeGap() ?? this.#takeInitial() ?? this.#changes.shift())
+    const value = this.#takeGap() ?? this.#takeInitial() ?? this.#takeChange()
+    this.#count()
+    return this.#reading.next(value)
   }
 
   return(): Promise<Result<T>> {
     this.end()
-    this.#initial = []
-    this.#changes.clear()
+    this.#clear()
     this.#missed = 0
     return Promise.resolve(DONE)
   }
@@ -71,14 +87,27 @@ export class StateWatch<T> implements AsyncIterableIterator<T | Gap> {
     return this
   }
 
-  #dropAll(): void {
-    const count = this.#changes.size + this.#initial.length - this.#initialAt
+  #count(): void {
+    const [initial, changes] = [this.#initial.length, this.#changes.size]
+    const costBytes = initial * COST_BYTES.initialKey + changes * COST_BYTES.change
+    this.#parts.budget.set(initial + changes, costBytes)
+  }
+
+  #keepWithinLimits(): void {
+    this.#count()
+    const { budget, onDrop } = this.#parts
+    if (this.#changes.size <= WATCHED_KEYS_MAX && !budget.isFull) return
+    const count = budget.entries
     const isNewGap = this.#missed === 0
     this.#missed += count
+    this.#clear()
+    onDrop(count, isNewGap)
+  }
+
+  #clear(): void {
     this.#changes.clear()
     this.#initial = []
-    this.#initialAt = 0
-    this.#parts.onDrop(count, isNewGap)
+    this.#count()
   }
 
   #takeGap(): Gap | undefined {
@@ -89,13 +118,20 @@ export class StateWatch<T> implements AsyncIterableIterator<T | Gap> {
   }
 
   #takeInitial(): T | undefined {
-    while (this.#initialAt < this.#initial.length) {
-      const change = this.#initial[this.#initialAt++]
+    const { keyOf, read } = this.#parts
+    for (let one = this.#initial.pop(); one !== undefined; one = this.#initial.pop()) {
       // A key that has changed since then is read with its change.
-      if (change !== undefined && !this.#changes.has(this.#parts.keyOf(change))) return change
+      const value = this.#changes.has(keyOf(one)) ? undefined : read(one, true)
+      if (value !== undefined) return value
     }
-    this.#initial = []
-    this.#initialAt = 0
+    return undefined
+  }
+
+  #takeChange(): T | undefined {
+    for (let one = this.#changes.shift(); one !== undefined; one = this.#changes.shift()) {
+      const value = this.#parts.read(one, false)
+      if (value !== undefined) return value
+    }
     return undefined
   }
 }

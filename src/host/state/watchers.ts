@@ -2,15 +2,20 @@
 // the caller chooses, for example for one map.
 
 import type { Clock } from '../base/clock.ts'
+import { type NodeLimits, tableBudget } from '../network/links/limits.ts'
 import type { Faults } from '../reports/faults/faults.ts'
 import { PrefixIndex } from './prefix-index.ts'
 import { StateWatch, type StateWatchParts } from './state-watch.ts'
 
-export interface Watching<Change, Converted>
-  extends Pick<StateWatchParts<Converted>, 'initial' | 'signal' | 'keyOf'> {
+export interface Watching<Change, T>
+  extends Pick<StateWatchParts<Change, T>, 'initial' | 'signal' | 'keyOf' | 'read'> {
   readonly prefix: string
-  /** Converts a change for the watch; undefined if it does not concern the watch. */
-  readonly convert: (change: Change) => Converted | undefined
+}
+
+export interface WatchersParts {
+  readonly clock: Clock
+  readonly faults: Faults
+  readonly limits: NodeLimits
 }
 
 interface Watcher<Change> {
@@ -22,11 +27,13 @@ export class Watchers<Change> {
   readonly #watchersByTopic = new Map<string, PrefixIndex<Watcher<Change>>>()
   readonly #clock: Clock
   readonly #faults: Faults
+  readonly #limits: NodeLimits
   #isClosed = false
   #dropped = 0
   #gaps = 0
 
-  constructor({ clock, faults }: { readonly clock: Clock; readonly faults: Faults }) {
+  constructor({ clock, faults, limits }: WatchersParts) {
+    this.#limits = limits
     this.#faults = faults
     this.#clock = clock
   }
@@ -50,22 +57,17 @@ export class Watchers<Change> {
     return this.#watchersByTopic.get(topic)?.matching(key) ?? []
   }
 
-  open<Converted>(
-    topic: string,
-    { prefix, convert, ...watching }: Watching<Change, Converted>,
-  ): StateWatch<Converted> {
+  open<T>(topic: string, { prefix, ...watching }: Watching<Change, T>): StateWatch<Change, T> {
     const watcher: Watcher<Change> = {
-      push(change) {
-        const converted = convert(change)
-        if (converted !== undefined) watch.push(converted)
-      },
+      push: (change) => watch.push(change),
       end: () => watch.end(),
     }
     // Added first: a watch whose signal is aborted ends while it is created.
     this.#add(topic, prefix, watcher)
-    const watch = new StateWatch<Converted>({
+    const watch = new StateWatch({
       ...watching,
       clock: this.#clock,
+      budget: tableBudget(this.#limits),
       onEnd: () => this.#remove(topic, prefix, watcher),
       onDrop: (count, isNewGap) => {
         this.#dropped += count

@@ -11,6 +11,7 @@ import type {
 } from '../../../src/core/index.ts'
 import { applyOp, Lattices, type SlotPlace } from '../../../src/core/state/lattices/index.ts'
 import type { LatticeKind } from '../../../src/core/state/lattices/lattice.ts'
+import { grouped } from '../../../src/host/state/plain-data.ts'
 import { HearsayError } from '../../../src/index.ts'
 
 type Put = Extract<Command, { kind: 'state-put' }>
@@ -51,13 +52,13 @@ export class FakeSlots implements Pick<StateReads, 'slot' | 'slots' | 'map' | 'k
 
   readonly spaces = (): readonly SpaceView[] => {
     const held = [...this.#heldByPlace.values()]
-    const names = new Map(
-      held.map(({ lattice, map }) => [placeOf(lattice, map, ''), { lattice, map }]),
-    )
-    return [...names.values()].flatMap(({ lattice, map }) => {
-      const items = this.map(lattice, map, '')
+    const groups = grouped(held, ({ lattice, map }) => placeOf(lattice, map, ''))
+    return [...groups.values()].flatMap((group) => {
+      const items = group.flatMap(({ lattice, map, key }) => this.slot(lattice, map, key) ?? [])
       const sizeBytes = items.reduce((sum, { key, joined }) => sum + key.length + joined.length, 0)
-      return items.length === 0 ? [] : [{ lattice, map, keys: items.length, sizeBytes }]
+      const [first] = group
+      if (first === undefined || items.length === 0) return []
+      return [{ lattice: first.lattice, map: first.map, keys: items.length, sizeBytes }]
     })
   }
 

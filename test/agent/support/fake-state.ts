@@ -1,10 +1,17 @@
 // The state of a fake cluster: all members hold a write at once, without gossip. Replaces the core
 // behind `node.state`.
 
-import type { Command, Laggard, StateItem, StateStats } from '../../../src/core/index.ts'
+import type {
+  Command,
+  Laggard,
+  MemberView,
+  StateItem,
+  StateStats,
+} from '../../../src/core/index.ts'
 import type { KeyComparison } from '../../../src/host/api/shared-api.ts'
 import type { NodeState } from '../../../src/host/api/state-api.ts'
 import { realClock } from '../../../src/host/base/clock.ts'
+import { MESSAGE_LIMITS } from '../../../src/host/network/links/limits.ts'
 import { Faults } from '../../../src/host/reports/faults/faults.ts'
 import { guardedLogger } from '../../../src/host/reports/log/logging.ts'
 import { StateOfNode } from '../../../src/host/state/node-state.ts'
@@ -21,6 +28,7 @@ export class FakeState {
   readonly #itemsByNode = new Map<string, Map<string, StateItem>>()
   readonly #listeners = new Set<StateOfNode>()
   readonly #nowMs: () => number
+  readonly #living: () => readonly string[]
   readonly #slots: FakeSlots
   #version = 0
   /** Absent members that hold up the deletion of tombstones. */
@@ -34,7 +42,8 @@ export class FakeState {
   /** The writes that a member receives when it synchronizes. */
   onSync: () => void = () => {}
 
-  constructor(nowMs: () => number) {
+  constructor(nowMs: () => number, living: () => readonly string[]) {
+    this.#living = living
     this.#nowMs = nowMs
     this.#slots = new FakeSlots(nowMs)
   }
@@ -70,7 +79,9 @@ export class FakeState {
       catchUp: async () => true,
       selfName,
       reads,
-      memberView: () => undefined,
+      limits: MESSAGE_LIMITS,
+      memberView: (name) =>
+        this.#living().includes(name) ? ({ status: 'alive' } as MemberView) : undefined,
       write: async (command, { acks = 1 }) => {
         this.perform(selfName, command)
         const needed = typeof acks === 'string' ? HOLDERS : acks

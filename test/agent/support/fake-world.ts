@@ -35,7 +35,10 @@ export class FakeWorld {
   readonly listenersByName = new Map<string, Map<NodeEventKind, Set<Listener>>>()
   readonly calls: string[] = []
   counters: Record<string, number> = {}
-  readonly state = new FakeState(() => this.nowMs)
+  readonly state = new FakeState(
+    () => this.nowMs,
+    () => [...this.names('alive'), ...this.names('suspect')],
+  )
   readonly keys = new FakeKeys(() => this.names('alive'))
   #eventCount = 0
 

@@ -219,6 +219,21 @@ describe('being ready', () => {
     })
   })
 
+  test.each([
+    ['shop/flags', 'sale'],
+    ['shop', 'flags/sale'],
+    ['/shop/', '/sale/'],
+  ])('finds a key of the map %s that is called %s', async (name, key) => {
+    await using cluster = await simCluster({ nodes: 2, seed: 74 })
+    const options = { keys: [`${name}/${key}`], required: true }
+    const waiting = cluster.node('n2').state.ready(options)
+    await cluster.run(3000)
+    await cluster.node('n1').state.map(name).set(key, true)
+    expect(await cluster.complete(waiting)).toMatchObject({ settled: true })
+    const late = cluster.start('n3').state.ready(options)
+    expect(await cluster.complete(late)).toMatchObject({ settled: true })
+  })
+
   test('waits for the keys that are named, or says that it did not come so far', async () => {
     await using cluster = await simCluster({ nodes: 2, seed: 74 })
     const { state } = cluster.node('n2')

@@ -2,6 +2,7 @@
 
 import { expect, test } from 'vitest'
 import type { StateChange } from '../../../src/host/api/state-api.ts'
+import { Budget } from '../../../src/host/base/budget.ts'
 import { StateWatch, WATCHED_KEYS_MAX } from '../../../src/host/state/state-watch.ts'
 
 type KeyedChange = Exclude<StateChange, { kind: 'gap' }>
@@ -18,7 +19,9 @@ const set = (key: string, version = 1): KeyedChange => ({
 
 function open(initial: readonly KeyedChange[] = [], signal?: AbortSignal) {
   const counts = { ends: 0, dropped: 0 }
-  const watch = new StateWatch<KeyedChange>({
+  const watch = new StateWatch<KeyedChange, KeyedChange>({
+    read: (change) => change,
+    budget: new Budget(),
     keyOf: ({ node, key }) => `${node}/${key}`,
     initial,
     signal,
@@ -30,7 +33,7 @@ function open(initial: readonly KeyedChange[] = [], signal?: AbortSignal) {
   return { watch, counts }
 }
 
-async function drain(watch: StateWatch<KeyedChange>): Promise<readonly StateChange[]> {
+async function drain(watch: AsyncIterable<StateChange>): Promise<readonly StateChange[]> {
   const changes: StateChange[] = []
   for await (const one of watch) changes.push(one)
   return changes

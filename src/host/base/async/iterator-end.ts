@@ -44,6 +44,11 @@ export class Reading<T> {
     return this.#ended
   }
 
+  /** Whether a reader waits. */
+  get isAwaited(): boolean {
+    return this.#readers.length > 0
+  }
+
   /** Gives a value to the reader that has waited longest; false if none waits. */
   hand(value: T): boolean {
     const reader = this.#readers.shift()
