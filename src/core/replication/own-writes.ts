@@ -37,7 +37,7 @@ export function writeEntry(
   sealUnlessFits(parts, owned, isLarge ? Number.POSITIVE_INFINITY : sizeBytes)
   const change = store.write(owned.feed, () => owned.set(write, parts.now))
   if (change.keys.length > 0) reactToWrite(parts, owned, change, isLarge)
-  if (owned.feed.replica.bytes > OWN_BYTES_WARNED) warnOfSize(parts, owned)
+  warnIfLarge(parts, owned)
   return undefined
 }
 
@@ -60,7 +60,10 @@ function sealUnlessFits(parts: LocalParts<'push'>, owned: OwnFeed, sizeBytes: nu
   if (owned.hasUnsent && total > deltaRoom(parts)) queueUnsent(parts, owned)
 }
 
-function warnOfSize(parts: LocalParts, { feed }: OwnFeed): void {
+/** Presence has a limit of its own, and does not count. */
+function warnIfLarge(parts: LocalParts, { feed: { replica } }: OwnFeed): void {
+  const bytes = replica.bytes - replica.pages.bytes
+  if (bytes <= OWN_BYTES_WARNED) return
   const text = 'the own state is large, and every member holds a copy: store references instead'
-  log(parts, 'warn', 'state-size', text, { bytes: feed.replica.bytes })
+  log(parts, 'warn', 'state-size', text, { bytes })
 }

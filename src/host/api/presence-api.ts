@@ -4,7 +4,7 @@
 export interface PresentUser<Meta = unknown> {
   /** The name or id that `track` received. */
   readonly user: string
-  /** Each connection with the member that tracks it, sorted by member, then by age. */
+  /** Each connection with the member that tracks it, sorted by member, then by age. These objects are frozen. */
   readonly connections: readonly { readonly member: string; readonly meta: Meta }[]
 }
 
@@ -71,7 +71,8 @@ export interface Presence<Meta = unknown> {
   /** The number of users. */
   readonly size: number
   /**
-   * Calls the listener for each change from now on, also for those of this node. Returns a function that ends it.
+   * Calls the listener for each change from now on, also for those of this node. Of a user's updates in quick succession,
+   * it may get only the last. Returns a function that ends it.
    * @example
    * const stop = room.onChange(({ joins, leaves }) => console.log(joins.length, leaves.length))
    * stop()

@@ -7,13 +7,7 @@
 // the next read.
 
 import type { Logger } from '../../api/node-api.ts'
-import type {
-  NodePresence,
-  Presence,
-  PresenceChange,
-  PresentUser,
-  Tracked,
-} from '../../api/presence-api.ts'
+import type { NodePresence, Presence, PresentUser, Tracked } from '../../api/presence-api.ts'
 import type { MapEntry, SharedMap } from '../../api/shared-kinds-api.ts'
 import { checkFunction, checkName, checkText } from '../../base/arguments.ts'
 import { type BindContext, Listeners } from '../../base/async/listeners.ts'
@@ -26,12 +20,11 @@ import type { StateOfNode } from '../node-state.ts'
 import { encodeLine } from './line.ts'
 import { OwnPages, type Page, textOf } from './own-pages.ts'
 import { PageWriter } from './page-writer.ts'
+import { RoomListeners } from './room-listeners.ts'
 import { Roster } from './roster.ts'
 
 /** The core gives this map a room of its own (core/state/room.ts). */
 const MAP = 'hearsay.presence'
-/** A listener that answers each change with another must not block a read for ever. */
-const ROUNDS_MAX = 16
 
 interface PresenceParts {
   readonly clock: Clock
@@ -41,15 +34,6 @@ interface PresenceParts {
   readonly state: StateOfNode
   readonly selfName: string
   readonly bindContext?: BindContext | undefined
-}
-
-type Listener = (change: PresenceChange) => void
-
-/** A change that the roster shows already, with those that listened at the time. */
-interface Pending {
-  readonly room: string
-  readonly change: PresenceChange
-  readonly listeners: readonly Listener[]
 }
 
 /** Returns `node.presence`. A node that never calls it does not index the users of other members. */
@@ -67,16 +51,11 @@ class Rooms {
   readonly #map: SharedMap<string>
   readonly #pages: OwnPages
   readonly #writer: PageWriter
-  readonly #listeners: Listeners
-  readonly #listenersByRoom = new Map<string, Set<Listener>>()
+  readonly #listeners: RoomListeners
   readonly #roster = new Roster({
-    isWatched: (room) => this.#listenersByRoom.has(room),
+    isWatched: (room) => this.#listeners.has(room),
     onInvalid: (member) => this.#warnOfInvalid(member),
   })
-  readonly #pending: Pending[] = []
-  /** The rest of the changes that the listeners are receiving, the next one last. */
-  #round: Pending[] = []
-  #isNotifying = false
   #nextId = 0
 
   constructor(parts: PresenceParts) {
@@ -86,14 +65,14 @@ class Rooms {
     this.#map = parts.state.state.map(MAP, { codec: codecs.text() })
     this.#pages = new OwnPages(clock.seed().toString(36))
     this.#writer = new PageWriter({ clock, logger, map: this.#map })
-    this.#listeners = new Listeners({ clock, onError, bindContext })
+    this.#listeners = new RoomListeners(new Listeners({ clock, onError, bindContext }))
     hub.on('resync', () => this.#readAll())
     this.#readAll()
     this.#follow().catch(onError)
   }
 
   open(room: string): Presence {
-    const roster = () => this.#notify()
+    const roster = () => this.#notified()
     return {
       track: (user, meta) => this.#track(room, user, meta),
       list: () => this.#list(room),
@@ -104,20 +83,23 @@ class Rooms {
       get size() {
         return roster().size(room)
       },
-      onChange: (listener) => this.#listen(room, listener),
+      onChange: (listener) => {
+        checkFunction('listener', listener)
+        return this.#listeners.add(room, listener)
+      },
     }
   }
 
-  /** Inside a listener, it leaves out the users whose join comes next, until a listener makes a change. */
   #list(room: string): readonly PresentUser[] {
-    const users = this.#notify().list(room)
-    if (this.#round.length === 0 || this.#pending.length > 0) return users
-    const joining = new Set<string>()
-    for (const { change } of this.#round.filter((one) => one.room === room)) {
-      for (const { user } of change.joins) joining.add(user)
-      for (const { user } of [...change.updates, ...change.leaves]) joining.delete(user)
-    }
+    const users = this.#notified().list(room)
+    const joining = this.#listeners.joining(room)
     return users.filter(({ user }) => !joining.has(user))
+  }
+
+  /** The roster, after the listeners have received what it shows. */
+  #notified(): Roster {
+    this.#listeners.notify()
+    return this.#roster
   }
 
   #track(room: string, user: string, first: unknown): Tracked {
@@ -152,17 +134,6 @@ class Rooms {
     this.#showOwn(page)
   }
 
-  #listen(room: string, listener: Listener): () => void {
-    checkFunction('listener', listener)
-    this.#notify()
-    const bound = this.#listeners.bind('presence', listener)
-    const all = this.#listenersByRoom.get(room) ?? new Set()
-    this.#listenersByRoom.set(room, all.add(bound))
-    return () => {
-      if (all.delete(bound) && all.size === 0) this.#listenersByRoom.delete(room)
-    }
-  }
-
   /** The watch ends with the node. */
   async #follow(): Promise<void> {
     for await (const change of this.#map.watch()) {
@@ -189,38 +160,16 @@ class Rooms {
   /** Shows a page of this node at once, also to a listener that is running. */
   #showOwn({ key, lineById }: Page): void {
     for (const [room, change] of this.#roster.replace(key, lineById.values(), this.#parts.selfName))
-      this.#queue(room, change)
+      this.#listeners.queue(room, change)
   }
 
   #showOther(key: string, text: string, member: string): void {
-    this.#notify()
+    this.#listeners.notify()
     const lines = text === '' ? [] : text.split('\n')
     for (const [room, change] of this.#roster.replace(key, lines, member)) {
-      this.#queue(room, change)
-      this.#notify()
+      this.#listeners.queue(room, change)
+      this.#listeners.notify()
     }
-  }
-
-  #queue(room: string, change: PresenceChange): void {
-    const listeners = [...(this.#listenersByRoom.get(room) ?? [])]
-    if (this.#pending.push({ room, change, listeners }) === 1)
-      this.#listeners.later(() => this.#notify(1))
-  }
-
-  /** Passes on the pending changes, and in further rounds those that the listeners make. No listener interrupts another. */
-  #notify(rounds = ROUNDS_MAX): Roster {
-    if (this.#isNotifying) return this.#roster
-    this.#isNotifying = true
-    for (let round = 0; round < rounds && this.#pending.length > 0; round++) {
-      this.#round = this.#pending.splice(0).reverse()
-      for (let next = this.#round.pop(); next !== undefined; next = this.#round.pop()) {
-        const { room, listeners, change } = next
-        for (const listener of listeners)
-          if (this.#listenersByRoom.get(room)?.has(listener)) listener(change)
-      }
-    }
-    this.#isNotifying = false
-    return this.#roster
   }
 
   #warnOfInvalid(member: string): void {

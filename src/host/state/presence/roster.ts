@@ -54,7 +54,10 @@ export class Roster {
     return connections && { user, connections }
   }
 
-  /** Replaces a page; one without lines is removed. Yields the change of each room before it touches the next. */
+  /**
+   * Replaces a page; one without lines is removed. Yields the change of each room before it touches the next.
+   * An update has the roster's own list of connections, which follows later changes. Copy it for the application.
+   */
   *replace(
     key: string,
     lines: Iterable<string>,
@@ -91,7 +94,8 @@ export class Roster {
       const last = stays ? applyEdit(held, edit) : held
       if (stays) users.set(user, last)
       else users.delete(user)
-      if (isWatched) change[kind].push({ user, connections: last.shown.slice() })
+      if (isWatched)
+        change[kind].push({ user, connections: kind === 'joins' ? last.shown.slice() : last.shown })
     }
     if (users.size === 0) this.#rooms.delete(room)
     else this.#rooms.set(room, users)
@@ -133,8 +137,9 @@ function applyEdit(held: Connections, { added, removed }: Edit): Connections {
   return held
 }
 
+/** Frozen, because all readers get the same object. */
 function shownOf({ member, meta }: Entry) {
-  return { member, meta }
+  return Object.freeze({ member, meta })
 }
 
 /** The first index whose entry does not come before this one. */
