@@ -74,7 +74,8 @@ function addBase(given: NodeParts) {
   const persistence = persistenceOf({ opened, clock, logger, tell: commands.tell })
   const memberLog = new MemberLog({ clock, logger, selfName })
   const isLogged = given.logsMembers ?? given.logger !== undefined
-  const hub = new Hub({ clock, logger, faults, memberLog, isLogged, bindContext })
+  const unixMs = () => clock.now() + driver.wallOffsetMs
+  const hub = new Hub({ clock, logger, faults, limits, unixMs, memberLog, isLogged, bindContext })
   const services = { clock, logger, faults, limits, failed }
   return { ...given, ...services, selfName, driver, commands, persistence, memberLog, hub }
 }
@@ -188,16 +189,24 @@ function addSharing(parts: ReturnType<typeof addMessaging>) {
 
 function stateOf(parts: ReturnType<typeof addMessaging>): StateOfNode {
   const { aloneAfterMs, clock, commands, driver, faults, joining, logger, machine } = parts
-  const { messenger, persistence, reader, readiness, selfName } = parts
+  const { limits, messenger, persistence, reader, readiness, selfName } = parts
   const peerNames = () => reader.peerNames()
   const settled = () => persistence.settled()
   const isJoining = () => readiness.isJoining
   // Only `sync()` passes this timeout on to the application.
   const joined = (waiting: Waiting) => readiness.wait(waiting, 'sync: joining the cluster')
   return new StateOfNode({
-    ...new StateCommands({ commands, clock, faults, settled, peerNames, isJoining, joined }),
-    ...{ aloneAfterMs, clock, faults, joined, logger, peerNames, selfName },
-    limits: parts.limits,
+    ...new StateCommands({
+      commands,
+      clock,
+      faults,
+      limits,
+      settled,
+      peerNames,
+      isJoining,
+      joined,
+    }),
+    ...{ aloneAfterMs, clock, faults, joined, limits, logger, peerNames, selfName },
     reads: machine.state,
     request: messenger.request,
     onRequest: messenger.onRequest,

@@ -22,6 +22,7 @@ import {
 } from './base/arguments.ts'
 import { catchRejection, REPORT_ERROR } from './base/async/listeners.ts'
 import { type Settle, wait } from './base/async/waiting.ts'
+import { CallTable } from './base/call-table.ts'
 import { HANDLE, ITSELF, itselfOf, VALUES, type Values } from './base/copies.ts'
 import { IS_LEAVING } from './base/is-leaving.ts'
 import { trimList } from './base/lists.ts'
@@ -92,12 +93,14 @@ class Hearsay implements Node {
   readonly query: Node['query']
   readonly onRequest: Node['onRequest']
   readonly remove: Node['remove']
+  readonly join: Node['join']
+  readonly ready: Node['ready']
   readonly #given: NodeParts
   readonly #parts: Assembly
   readonly #runtime: Runtime
 
   constructor(given: NodeParts, parts: Assembly, runtime: Runtime) {
-    const { clock, commands, config, hub, logger, messenger, reader, transport } = parts
+    const { clock, commands, config, hub, limits, logger, messenger, reader, transport } = parts
     const { probeTimeoutMs } = config
     this.#given = given
     this.#parts = parts
@@ -120,7 +123,7 @@ class Hearsay implements Node {
       now: () => clock.now(),
       remove: (name) => commands.ask({ kind: 'remove', name }, 'ok'),
     }).remove
-    this.keys = keysOf({
+    const keys = keysOf({
       commands,
       reader,
       clock,
@@ -129,28 +132,38 @@ class Hearsay implements Node {
       roundMs: probeTimeoutMs,
       readKey: parts.readKey,
     })
+    const keyCalls = new CallTable(limits, 'keys')
+    this.keys = {
+      ...keys,
+      list: keyCalls.counted(keys.list),
+      install: keyCalls.counted(keys.install),
+      use: keyCalls.counted(keys.use),
+      remove: keyCalls.counted(keys.remove),
+    }
     const protocolTo = (name: string) => parts.tunnels.protocolTo(name)
     const asking = questionsOf({ commands, protocolTo, reader, clock, logger, probeTimeoutMs })
     const { investigate, ping, views, coverage } = asking
-    this.investigate = investigate
-    this.ping = ping
-    this.views = views
-    this.coverage = coverage
+    this.investigate = new CallTable(limits, 'investigate').counted(investigate)
+    this.ping = new CallTable(limits, 'ping').counted(ping)
+    this.views = new CallTable(limits, 'views').counted(views)
+    this.coverage = new CallTable(limits, 'coverage').counted(coverage)
     const { holders, ownership, locks, once, singletons, tables } = parts.coordination
     this.owner = ownership.owner
     this.owners = ownership.owners
     this.onOwner = ownership.onOwner
     this.once = once.once
     this.claim = once.claim
-    this.singleton = singletons.singleton
+    this.singleton = new CallTable(limits, 'singleton').countedUntilStop(singletons.singleton)
     this.lock = locks.lock
     this.acquire = locks.acquire
-    this.holder = holders.holder
+    this.holder = new CallTable(limits, 'holder').counted(holders.holder)
     this[REPORT_ERROR] = (error, subject) => hub.countError(error, subject)
     this[TABLES] = tables
     this[OPEN_RUNS] = parts.coordination.openRuns
     this[ACTIVITY] = messenger.activity
     this.presence = parts.presence
+    this.join = new CallTable(limits, 'join').counted(this.#join)
+    this.ready = new CallTable(limits, 'ready').counted(this.#ready)
   }
 
   // In a getter, `this` may be a proxy, which has no private fields.
@@ -244,12 +257,12 @@ class Hearsay implements Node {
     await this.#parts.commands.ask({ kind: 'set-tags', tags: readTags(tags) }, 'ok')
   }
 
-  readonly join: Node['join'] = async (seeds, waiting = {}) => {
+  readonly #join: Node['join'] = async (seeds, waiting = {}) => {
     checkOptions('join', waiting, this.#parts.logger)
     return await joinOnce(this.#parts, readSeeds(seeds), waiting)
   }
 
-  readonly ready: Node['ready'] = async (options = {}) => {
+  readonly #ready: Node['ready'] = async (options = {}) => {
     checkOptions('node.ready', options, this.#parts.logger)
     checkAtLeast(options.atLeast)
     return await this.#parts.readiness.wait(options, 'ready')

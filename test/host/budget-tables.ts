@@ -1,6 +1,6 @@
 // The tables that budget-meter.ts measures, and how to add an entry to each.
 
-import { runOnce } from '../../src/adapters/once.ts'
+import { jobHistory, runOnce } from '../../src/adapters/once.ts'
 import type { Node } from '../../src/host/index.ts'
 import { codecs } from '../../src/index.ts'
 import type { SimCluster } from '../../src/testing/index.ts'
@@ -62,6 +62,18 @@ const OF_MESSAGES: Readonly<Record<string, Prepare>> = {
   'unread values': loops(2, { codec: codecs.json() }),
 }
 
+const OF_CALLS: Readonly<Record<string, Prepare>> = {
+  'writes with acks': (node) => () => node.state.counter('rows').add(1, { acks: 'all' }),
+  'calls of state.sync': (node) => () => node.state.sync(),
+  'calls of state.ready': (node) => () => node.state.ready(),
+  'calls of state.compare': (node) => () => node.state.compare('m', 'k'),
+  'calls of ready': (node, _, signal) => () => node.ready({ atLeast: 9, signal }),
+  'calls of join': (node, _, signal) => () => node.join('n2', { signal }),
+  'calls of coverage': (node, _, signal) => () => node.coverage('1-00000000', { signal }),
+  'calls of holder': (node) => (at) => node.holder(`device ${at}`),
+  'calls of jobHistory': (node) => (at) => jobHistory(node, `report ${at}`),
+}
+
 const hangingRuns = (options: object): Table => ({
   isAlone: true,
   prepare(node, _, signal) {
@@ -71,7 +83,17 @@ const hangingRuns = (options: object): Table => ({
 })
 
 export const TABLES: Readonly<Record<string, Table>> = {
-  ...Object.fromEntries(Object.entries(OF_MESSAGES).map(([name, prepare]) => [name, { prepare }])),
+  ...Object.fromEntries(
+    Object.entries({ ...OF_MESSAGES, ...OF_CALLS }).map(([name, prepare]) => [name, { prepare }]),
+  ),
+  singletons: {
+    isAlone: true,
+    prepare(node, _, signal) {
+      const stops: (() => unknown)[] = []
+      signal.onabort = () => stops.map((stop) => stop())
+      return async (at) => stops.push(node.singleton(`device ${at}`, ignore))
+    },
+  },
   'hanging scheduled runs': hangingRuns({}),
   'hanging scheduled runs with takeOver and noOverlap': hangingRuns({
     takeOver: true,

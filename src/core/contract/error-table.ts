@@ -107,7 +107,7 @@ export const errorTable = {
   },
   HEARSAY_QUEUE_FULL: {
     cause:
-      'Backpressure: too many messages wait to be sent, or too many calls wait for locks or jobs.',
+      'Backpressure: too many messages wait to be sent, or too many calls of one kind are open.',
     retry:
       'Safe after a pause: nothing was sent or run. If the error is an entry of `failed`, that holds only for the member of that entry.',
     next: 'Await your calls, so that fewer are open at once. Look for a [slow member](troubleshooting/requests.md#a-slow-member). [Limits](limits.md) has the size of each queue.',

@@ -54,6 +54,7 @@ export function checkKey(value: unknown, what = 'key'): void {
   if (typeof value !== 'string' || value === '') {
     throw configError(`${what}: a string of 1 to 256 bytes expected, got ${show(value)}`)
   }
+  checkText(what, value)
   checkUnicode(what, value)
 }
 
@@ -67,6 +68,7 @@ export function copyBytes(what: string, value: unknown): Uint8Array {
 export function readTags(value: unknown): ReadonlyMap<string, string> {
   if (!isObject(value)) throw configError(`tags: an object of strings expected, got ${show(value)}`)
   const entries = Object.entries(value)
+  for (const [key] of entries) checkText('the name of a tag', key)
   const problems = entries.flatMap(([key, text]) => tagProblem(key, text) ?? [])
   if (problems.length > 0) throw configError(problems.join('; '), problems)
   return new Map(entries)
@@ -106,8 +108,10 @@ export function checkAtLeast(value: unknown): void {
 export function readSeeds(value: unknown): readonly string[] {
   const seeds: readonly unknown[] = Array.isArray(value) ? value : [value]
   return trimList(seeds).map((seed) => {
-    if (typeof seed === 'string') return seed
-    throw configError(`seeds: host:port, or a list of them, expected, got ${show(seed)}`)
+    if (typeof seed !== 'string')
+      throw configError(`seeds: host:port, or a list of them, expected, got ${show(seed)}`)
+    checkText('seeds', seed)
+    return seed
   })
 }
 
@@ -221,10 +225,11 @@ export function checkFilter(filter: unknown): void {
   for (const one of Array.isArray(status) ? trimList(status) : [status])
     checkWord('status', one, STATUSES)
   for (const [key, text] of Object.entries(partsOf('tags', tags))) {
-    if (typeof text !== 'string')
-      throw configError(`tags.${key}: a string expected, got ${show(text)}`)
+    checkText('the name of a tag', key)
+    checkText(`tags.${key}`, text)
   }
-  if (name === undefined || typeof name === 'string' || name instanceof RegExp) return
+  if (typeof name === 'string') return checkText('name', name)
+  if (name === undefined || name instanceof RegExp) return
   throw configError(`name: a string or a RegExp expected, got ${show(name)}`)
 }
 

@@ -19,7 +19,9 @@ export const COST_BYTES = {
   /** Three quarters of what it takes. More would refuse 100,000 subscriptions, which a heap of 259 MiB holds. */
   subscription: 896,
   loop: 1408,
-  /** A message in the buffer of one more loop. */
+  /** An event that waits for its listeners, without its text. */
+  event: 640,
+  /** A message or event in the buffer of one more loop. */
   unread: 80,
   /** A changed key that a watch has not read, and one of those that it begins with. */
   change: 160,
@@ -36,6 +38,30 @@ export const COST_BYTES = {
   /** A key that a voter remembers. */
   takenKey: 640,
 } as const
+
+/** The heap of the waiting calls that `call-table.ts` counts, by their names in the API. */
+export const CALL_BYTES = {
+  write: 512,
+  'write with acks': 4608,
+  'state.sync': 3072,
+  'state.ready': 7168,
+  'state.compare': 3072,
+  subscribers: 3072,
+  ready: 2560,
+  join: 4096,
+  ping: 3072,
+  investigate: 3072,
+  views: 3072,
+  coverage: 3072,
+  keys: 3072,
+  holder: 6144,
+  jobHistory: 5120,
+  singleton: 3072,
+} as const
+
+/** Completes an error about a table that the budget has stopped. */
+export const HEAP_IS_FULL =
+  "and hearsay's share of the heap is nearly used up (see --max-old-space-size)"
 
 /** A table may take this multiple of what is still free. */
 const FREE_FACTOR = 8

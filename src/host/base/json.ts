@@ -10,6 +10,8 @@ import { isError, messageOf, namedMessageOf } from './thrown.ts'
 import { warnOnce } from './warning-limit.ts'
 
 export const PROBLEM_LENGTH_MAX = 200
+/** The stack ends only beyond this nesting. */
+const DEEP_LEVELS = 1000
 export const LOST_MESSAGE =
   'a value contains an error, and JSON leaves out its message; send { message: error.message, code: error.code } in its place'
 
@@ -21,6 +23,13 @@ export function exactJson(what: string, value: unknown, logger?: Logger): string
     json = JSON.stringify(value)
     loss = lossIn(value, logger)
   } catch (cause) {
+    if (isTooDeep(cause, value)) {
+      const help = 'flatten it, for example into a list of items with the ids of their parents'
+      throw refusal(
+        `${what}: it is nested too deeply, more than ${DEEP_LEVELS} levels; ${help}`,
+        cause,
+      )
+    }
     const reason = messageOf(cause).split('\n')[0]
     const help = 'convert bigints to strings, and remove circular references'
     throw refusal(`${what}: it cannot be written as JSON: ${reason}; ${help}`, cause)
@@ -28,6 +37,17 @@ export function exactJson(what: string, value: unknown, logger?: Logger): string
   if (loss !== undefined) throw refusal(what + loss)
   if (json === undefined) throw refusal(`${what}: it has no JSON representation`)
   return json
+}
+
+/** Whether the stack has overflowed because of the nesting. Runtimes differ in their messages, and in the depth. */
+function isTooDeep(error: unknown, value: unknown): boolean {
+  if (!isError(error) || error.name !== 'RangeError') return false
+  let level = new Set([value])
+  for (let depth = 0; depth <= DEEP_LEVELS && level.size > 0; depth++) {
+    const parts = [...level].flatMap((one) => Object.values(one as object))
+    level = new Set(parts.filter((part) => typeof part === 'object' && part !== null))
+  }
+  return level.size > 0
 }
 
 function refusal(text: string, cause?: unknown): HearsayError {

@@ -4,7 +4,7 @@
 import type { EventId, HearsayError } from '../../core/index.ts'
 import type { Logger } from '../api/node-api.ts'
 import type { Payload, StateValue } from '../api/state-api.ts'
-import { configError, show } from './arguments.ts'
+import { checkText, configError, show } from './arguments.ts'
 import { exactJson } from './json.ts'
 
 export type { Payload }
@@ -66,6 +66,7 @@ export function eventIdText({ ltime, name }: EventId): string {
 /** Parses the text of `eventIdText`. Throws `HEARSAY_CONFIG` if it is invalid. */
 export function parseEventId(text: string): EventId {
   if (typeof text !== 'string') throw notAnId(text)
+  checkText('id', text)
   const dash = text.indexOf('-')
   const ltime = text.slice(0, dash)
   if (dash < 1 || ltime.length > LTIME_DIGITS_MAX || !/^\d+$/.test(ltime)) {

@@ -3,17 +3,28 @@
 
 import { HearsayError } from '../../core/index.ts'
 
+/** Far above any URL or query that serves as a key. A waiting call keeps its name, and hashing it blocks the process. */
+const TEXT_LENGTH_MAX = 1_048_576
+
 /** Checks a string that other nodes receive. Half of a surrogate pair cannot be encoded in UTF-8. */
 export function checkUnicode(what: string, value: unknown): void {
-  checkText(what, value)
+  checkString(what, value)
   if (!/\p{Cs}/u.test(String(value))) return
   throw configError(
     `${what}: ${show(value)} is not valid Unicode: it has half of a surrogate pair; split strings by code points`,
   )
 }
 
-/** Checks for any string. This is enough for reads, which never find an invalid name. */
+/** Checks a name or key of any form. This is enough for reads, which never find an invalid name. */
 export function checkText(what: string, value: unknown): void {
+  checkString(what, value)
+  if (value.length <= TEXT_LENGTH_MAX) return
+  throw configError(
+    `${what}: at most ${TEXT_LENGTH_MAX} characters expected, got ${value.length}; use an id or a hash in its place`,
+  )
+}
+
+function checkString(what: string, value: unknown): asserts value is string {
   if (typeof value !== 'string') throw configError(`${what}: a string expected, got ${show(value)}`)
 }
 
@@ -40,7 +51,7 @@ export function show(value: unknown): string {
  * Some objects cannot be converted to text: those without a prototype, or whose `toString` throws.
  */
 function textOf(value: unknown): string {
-  if (typeof value === 'string') return JSON.stringify(value)
+  if (typeof value === 'string') return JSON.stringify(value.slice(0, 61))
   if (Array.isArray(value)) return `a list of ${value.length}`
   if (typeof value === 'function') return 'a function'
   try {

@@ -76,6 +76,7 @@ export class Coordination implements Part {
     const announce = (marks: string) => commands.tell({ kind: 'add-marks', marks })
     this.tables = new Tables({
       clock,
+      limits: parts.limits,
       logger,
       paths,
       selfName,

@@ -11,6 +11,7 @@ import {
 import type { SharedKind, StateReadyOptions } from '../api/shared-api.ts'
 import type { NodeState } from '../api/state-api.ts'
 import type { Waiting } from '../api/waiting-api.ts'
+import { CallTable } from '../base/call-table.ts'
 import type { Clock } from '../base/clock.ts'
 import { codecs } from '../base/codecs.ts'
 import type { MemberChange, Part } from '../base/part.ts'
@@ -110,7 +111,7 @@ function stateOf(
     query,
     watch,
     stats,
-    sync: parts.sync,
+    sync: new CallTable(parts.limits, 'state.sync').counted(parts.sync),
     map,
     multi,
     custom,
@@ -124,8 +125,12 @@ function stateOf(
     laggards: () => laggardsOf(parts.reads),
     explain: (name: string, key = '', kind: SharedKind = 'map') =>
       explainKey(parts, kind, { name, key }),
-    compare: (name: string, key = '', kind: SharedKind = 'map', options?: Waiting) =>
-      compareKey(parts, { kind, name, key }, options),
-    ready: (options?: StateReadyOptions) => stateReady(readyParts, options),
+    compare: new CallTable(parts.limits, 'state.compare').counted(
+      (name: string, key: string = '', kind: SharedKind = 'map', options?: Waiting) =>
+        compareKey(parts, { kind, name, key }, options),
+    ),
+    ready: new CallTable(parts.limits, 'state.ready').counted((options?: StateReadyOptions) =>
+      stateReady(readyParts, options),
+    ),
   })
 }

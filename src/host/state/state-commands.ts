@@ -8,6 +8,7 @@ import type { Waiting } from '../api/waiting-api.ts'
 import { checkCount, checkWaiting } from '../base/arguments.ts'
 import type { Commands } from '../base/async/commands.ts'
 import { isTimeout } from '../base/async/waiting.ts'
+import { type CallLimits, CallTable } from '../base/call-table.ts'
 import type { Clock } from '../base/clock.ts'
 import { namedError } from '../base/named-error.ts'
 import { checkNames } from '../base/option-names.ts'
@@ -31,6 +32,7 @@ export interface StateAsker {
 
 export interface StateCommandsParts {
   readonly faults: Faults
+  readonly limits: CallLimits
   readonly commands: Commands
   readonly clock: Clock
   /** Until a node has joined, it does not know the cluster size: alone it would be a majority. */
@@ -50,23 +52,34 @@ const REMOVE_HINT = '; failed members still count: remove those that will not re
 
 export class StateCommands implements StateAsker {
   readonly #parts: StateCommandsParts
+  readonly #plainWrites: CallTable
+  readonly #awaitedWrites: CallTable
 
   constructor(parts: StateCommandsParts) {
     this.#parts = parts
+    this.#plainWrites = new CallTable(parts.limits, 'write')
+    this.#awaitedWrites = new CallTable(parts.limits, 'write with acks')
   }
 
   readonly write = async (command: StateWrite, options: WriteOptions): Promise<Written> => {
     const { acks, timeoutMs = WAIT_MS } = options
     let written = { acked: 1, needed: 1 }
+    const calls = acks === undefined ? this.#plainWrites : this.#awaitedWrites
+    calls.enter()
     try {
       if (acks === undefined) await this.#parts.commands.ask(command, 'ok')
       else written = await this.#acknowledged(command, acks, timeoutMs)
     } catch (error) {
+      calls.leave()
       if (!ENDS.includes(codeOf(error))) this.#count('writes', command)
       throw namedError(error, ...callOf(command))
     }
     if (written.acked < written.needed) this.#count('acks', command)
-    await this.#parts.settled()
+    try {
+      await this.#parts.settled()
+    } finally {
+      calls.leave()
+    }
     return written
   }
 

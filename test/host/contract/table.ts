@@ -243,7 +243,7 @@ export const ADAPTERS: Readonly<Record<string, Adapter>> = {
 
 /** The methods that have neither options nor callbacks. */
 export const PLAIN: Readonly<Record<string, string>> = {
-  node: 'close config gossip metrics presence remove self setMeta setTags start why',
+  node: 'close config gossip metrics presence remove self setMeta setTags why',
   presence: 'get list track',
   state: 'counter explain flag laggards list max min of query set stats',
   own: 'entries get keys',

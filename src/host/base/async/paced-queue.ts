@@ -10,6 +10,7 @@ import { TurnMeter } from './turn-meter.ts'
 
 export const BATCH_CALLS = 64
 const BATCHES_MAX = 256
+export const ITERATION_CALLS_MAX = BATCH_CALLS * BATCHES_MAX
 
 /** The number of queues with waiting calls, by the clock of their node. */
 const busyByClock = new WeakMap<Clock, number>()

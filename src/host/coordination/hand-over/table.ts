@@ -3,6 +3,7 @@
 import type { NodeMessages } from '../../api/messages-api.ts'
 import type { Logger } from '../../api/node-api.ts'
 import type { Waiting } from '../../api/waiting-api.ts'
+import type { CallLimits } from '../../base/call-table.ts'
 import type { Clock } from '../../base/clock.ts'
 import type { Paths } from '../../network/links/paths.ts'
 import type { Placed, Replicas } from './placement.ts'
@@ -38,6 +39,7 @@ export interface Table<Row extends Placed> extends Replicas<Row> {
 export interface TableHost extends Pick<NodeMessages, 'request' | 'onRequest'> {
   readonly clock: Clock
   readonly logger: Logger
+  readonly limits: CallLimits
   readonly paths: Pick<
     Paths,
     | 'check'

@@ -3,6 +3,7 @@
 import type { JobHistory } from '../../api/history-api.ts'
 import type { Waiting } from '../../api/waiting-api.ts'
 import { wait } from '../../base/async/waiting.ts'
+import { CallTable } from '../../base/call-table.ts'
 import { listOf, textOf } from '../../base/fields.ts'
 import { namedError } from '../../base/named-error.ts'
 import { checkOptions } from '../../base/option-names.ts'
@@ -21,20 +22,22 @@ const REQUEST = 'hearsay:schedule-history'
 const READ_MS = 10_000
 
 export class HistoryQuery {
+  /** Asks the owners of a job, and rejects if none answers. */
+  readonly read: (job: string, options: Waiting) => Promise<JobHistory | undefined>
   readonly #host: TableHost
   readonly #table: ScheduleTable
 
   constructor(host: TableHost, table: ScheduleTable) {
     this.#host = host
     this.#table = table
+    this.read = new CallTable(host.limits, 'jobHistory').counted(this.#read.bind(this))
     host.onRequest(REQUEST, async ({ text }) => {
       const record = await this.#readHere(textOf(JSON.parse(text), KEY_LENGTH_MAX))
       return record ? [writeRecord(record, host.clock.now())] : []
     })
   }
 
-  /** Asks the owners of a job, and rejects if none answers. */
-  read(job: string, options: Waiting): Promise<JobHistory | undefined> {
+  #read(job: string, options: Waiting): Promise<JobHistory | undefined> {
     const { clock, logger, ready } = this.#host
     checkOptions('jobHistory', options, logger)
     const { signal, timeoutMs = READ_MS } = options

@@ -5,6 +5,7 @@
 import type { KeyAction, KeyAnswer, Millis } from '../../../core/index.ts'
 import type { KeyGaps } from '../../api/keys-api.ts'
 import type { Commands } from '../../base/async/commands.ts'
+import { pause } from '../../base/async/waiting.ts'
 import type { Clock } from '../../base/clock.ts'
 import type { Reader } from '../member-reads.ts'
 
@@ -63,12 +64,16 @@ export class KeySurvey {
       if (open.length === 0 || timeoutMs <= 0) return
       const asked = open.map((name) => ({ name, edition: this.#answers.get(name)?.edition }))
       const command = { kind: 'ask-keys', action, key, asked, timeoutMs } as const
+      const roundEndMs = clock.now() + timeoutMs
       const outcome = await commands.ask(command, 'keys', { signal })
       this.#id = outcome.key
       for (const answer of outcome.answers) this.#answers.set(answer.name, answer)
       // The core asks only members that can answer.
       const heard = new Set([...outcome.silent, ...outcome.answers.map(({ name }) => name)])
       for (const name of open) if (!heard.has(name)) this.#cannotSay.add(name)
+      // Newer questions can end a round early. If each began the next at once, they would block the process.
+      const restMs = roundEndMs - clock.now()
+      if (outcome.silent.length > 0 && restMs >= 1) await pause(clock, restMs, signal)
     }
   }
 

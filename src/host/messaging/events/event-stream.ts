@@ -1,8 +1,9 @@
-// Events as an async iterator, with a limited buffer for slow readers. When it is full, the oldest
+// Events as an async iterator, with a limited buffer for slow readers. When it or the budget is full, the oldest
 // events are dropped, and the next read returns a `gap` with their number.
 
 import type { NodeEvent, NodeEventKind } from '../../api/event-api.ts'
 import { DONE, Reading, type ReadingOptions } from '../../base/async/iterator-end.ts'
+import { type Budget, COST_BYTES } from '../../base/budget.ts'
 
 export const EVENTS_MAX = 1024
 /** The text of a payload is on the heap, with up to two bytes for each of these. */
@@ -11,6 +12,8 @@ const PAYLOAD_BYTES_MAX = 64 * 1_048_576
 export interface EventStreamOptions extends Pick<ReadingOptions, 'clock'> {
   /** Kinds to deliver; all but `owners-change` if left out. A `gap` in events is always delivered. */
   readonly kinds?: readonly NodeEventKind[] | undefined
+  /** A part for this stream alone. */
+  readonly budget: Budget
   /** Aborting ends the stream. */
   readonly signal?: AbortSignal | undefined
   /** Called once, when the stream ends. */
@@ -34,7 +37,12 @@ export class EventStream implements AsyncIterableIterator<NodeEvent> {
   constructor(options: EventStreamOptions) {
     this.#options = options
     this.#kinds = options.kinds && new Set(options.kinds)
-    this.#reading = new Reading({ ...options, onEnd: () => options.onEnd(this) })
+    const onEnd = () => {
+      // The application may never read the rest.
+      options.budget.close()
+      options.onEnd(this)
+    }
+    this.#reading = new Reading({ ...options, onEnd })
   }
 
   /** Gives an event to a waiting reader, or stores it. */
@@ -46,7 +54,10 @@ export class EventStream implements AsyncIterableIterator<NodeEvent> {
     const bytes = event.kind === 'user' ? event.payload.length : 0
     this.#events.push({ event, bytes })
     this.#bytes += bytes
-    while (this.#events.length > EVENTS_MAX || this.#bytes > PAYLOAD_BYTES_MAX) this.#dropOldest()
+    const { budget } = this.#options
+    budget.add(COST_BYTES.unread)
+    while (this.#events.length > EVENTS_MAX || this.#bytes > PAYLOAD_BYTES_MAX || budget.isFull)
+      this.#dropOldest()
   }
 
   /** Ends the stream. Stored events can still be read. */
@@ -71,8 +82,10 @@ export class EventStream implements AsyncIterableIterator<NodeEvent> {
 
   #takeOldest(): NodeEvent | undefined {
     const oldest = this.#events.shift()
-    this.#bytes -= oldest?.bytes ?? 0
-    return oldest?.event
+    if (oldest === undefined) return undefined
+    this.#bytes -= oldest.bytes
+    this.#options.budget.remove(COST_BYTES.unread)
+    return oldest.event
   }
 
   #dropOldest(): void {

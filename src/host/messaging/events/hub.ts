@@ -5,15 +5,21 @@ import type { Logger } from '../../api/node-api.ts'
 import { type BindContext, Listeners } from '../../base/async/listeners.ts'
 import type { Clock } from '../../base/clock.ts'
 import type { Part } from '../../base/part.ts'
+import { warnEachMinute } from '../../base/warning-limit.ts'
 import type { MemberLog } from '../../members/member-log.ts'
+import { type NodeLimits, tableBudget } from '../../network/links/limits.ts'
 import type { Faults } from '../../reports/faults/faults.ts'
 import { ErrorLog } from '../../reports/log/error-log.ts'
 import { EventStream, type EventStreamOptions } from './event-stream.ts'
+import { type Fanout, ListenerBacklog } from './listener-backlog.ts'
+import { textBytesOf } from './node-events.ts'
 
 export interface HubParts {
   readonly clock: Clock
   readonly logger: Logger
   readonly faults: Faults
+  readonly limits: NodeLimits
+  readonly unixMs: () => number
   readonly memberLog: MemberLog
   /** Changes of members are logged, so their events are created even without listeners. */
   readonly isLogged: boolean
@@ -27,68 +33,93 @@ interface Message {
   readonly member: string | undefined
 }
 
+type Kind = NodeEventKind | 'message' | 'keys'
+type Call = (value: unknown) => void
+
+/** The listeners of one kind. */
+interface Audience {
+  readonly all: Set<Call>
+  list: readonly Call[] | undefined
+}
+
+const NOBODY: Audience = { all: new Set(), list: [] }
+const POINTER_BYTES = 8
+const TOO_SLOW =
+  'listeners are slower than their events arrive, so the oldest were dropped; make them faster, and listen for gap'
+
 export class Hub implements Part {
-  readonly #clock: Clock
+  readonly #parts: HubParts
   readonly #faults: Faults
   readonly #memberLog: MemberLog
   readonly #isLogged: boolean
   readonly #listeners: Listeners
-  readonly #callsByKind = new Map<NodeEventKind, Set<(event: NodeEvent) => void>>()
-  readonly #messageCalls = new Set<(message: Message) => void>()
-  readonly #keyCalls = new Set<(keyring: readonly Uint8Array[]) => void>()
+  readonly #audienceByKind = new Map<Kind, Audience>()
+  readonly #backlog: ListenerBacklog<unknown>
   readonly #streams = new Set<EventStream>()
   readonly #errorLog: ErrorLog
   #closed = false
   #errors = 0
   #dropped = 0
 
-  constructor({ clock, logger, faults, memberLog, isLogged, bindContext }: HubParts) {
-    this.#clock = clock
+  constructor(parts: HubParts) {
+    const { clock, logger, faults, limits, memberLog, isLogged, bindContext } = parts
+    this.#parts = parts
     this.#faults = faults
     this.#errorLog = new ErrorLog(clock, logger)
     this.#memberLog = memberLog
     this.#isLogged = isLogged
     const onError = (error: unknown, subject: string) => this.countError(error, subject)
     this.#listeners = new Listeners({ clock, onError, bindContext })
+    const onDrop = (kind: string, missed: number) => this.#gapFor(kind, missed)
+    this.#backlog = new ListenerBacklog({ listeners: this.#listeners, limits, onDrop })
   }
 
   /** Calls the listener for each event of a kind. Returns a function that ends this. */
   on<K extends NodeEventKind>(kind: K, listener: (event: EventOfKind<K>) => void): () => void {
-    const bound = this.#listeners.bind(kind, listener)
-    const call = (event: NodeEvent) => {
-      if (isKind(event, kind)) bound(event)
-    }
-    const calls = this.#callsByKind.get(kind) ?? new Set()
-    this.#callsByKind.set(kind, calls.add(call))
-    return () => void calls.delete(call)
+    return this.#listen(kind, listener)
   }
 
   /** Calls the listener for each raw message. Returns a function that ends this. */
   onMessage(listener: (payload: Uint8Array, from: string, member?: string) => void): () => void {
-    const call = ({ payload, from, member }: Message) => listener(payload, from, member)
-    const bound = this.#listeners.bind('message', call)
-    this.#messageCalls.add(bound)
-    return () => void this.#messageCalls.delete(bound)
+    return this.#listen('message', ({ payload, from, member }: Message) =>
+      listener(payload, from, member),
+    )
   }
 
   /**
    * Calls the listener with our encryption keys after a change. Returns a function that ends this.
+   * Each listener gets copies, so that it cannot change the keys in use.
    */
   onKeys(listener: (keyring: readonly Uint8Array[]) => void): () => void {
-    const bound = this.#listeners.bind('keys', listener)
-    this.#keyCalls.add(bound)
-    return () => void this.#keyCalls.delete(bound)
+    return this.#listen('keys', (keyring: readonly Uint8Array[]) =>
+      listener(keyring.map((key) => key.slice())),
+    )
   }
 
   get hasKeyListeners(): boolean {
-    return this.#keyCalls.size > 0
+    return this.#audienceByKind.has('keys')
+  }
+
+  /** The caller knows the type of the values of this kind. */
+  #listen<T>(kind: Kind, listener: (value: T) => void): () => void {
+    const call = this.#listeners.bind(kind, listener as Call)
+    const audience = this.#audienceByKind.get(kind) ?? { all: new Set(), list: undefined }
+    this.#audienceByKind.set(kind, audience)
+    audience.all.add(call)
+    audience.list = undefined
+    return () => {
+      if (!audience.all.delete(call)) return
+      audience.list = undefined
+      if (audience.all.size === 0) this.#audienceByKind.delete(kind)
+    }
   }
 
   /** A bounded iterator over the events from now on. */
   events(options: Pick<EventStreamOptions, 'kinds' | 'signal'>): EventStream {
     const stream = new EventStream({
       ...options,
-      clock: this.#clock,
+      clock: this.#parts.clock,
+      budget: tableBudget(this.#parts.limits),
       onEnd: (ended) => this.#streams.delete(ended),
       onDrop: () => {
         this.#dropped++
@@ -102,29 +133,53 @@ export class Hub implements Part {
 
   /** Whether an event of this kind has a receiver; otherwise it need not be created. */
   wants(kind: NodeEventKind): boolean {
-    const calls = this.#callsByKind.get(kind)
-    return this.#streams.size > 0 || (calls !== undefined && calls.size > 0) || this.#isLogged
+    return this.#streams.size > 0 || this.#audienceByKind.has(kind) || this.#isLogged
   }
 
   emit(event: NodeEvent): void {
     if (this.#isLogged) this.#memberLog.event(event)
     if (event.kind === 'gap') this.#faults.count('gap', event.topics?.[0] ?? 'events')
     for (const stream of this.#streams) stream.push(event)
-    const calls = this.#callsByKind.get(event.kind) ?? []
-    for (const bound of calls) this.#listeners.later(() => bound(event))
+    if (!this.#audienceByKind.has(event.kind)) return
+    if (event.kind !== 'user') return this.#backlog.add(this.#fanoutOf(event.kind, event))
+    this.#backlog.add(this.#fanoutOf('user', event, event.payload.length, textBytesOf(event)))
   }
 
   emitMessage(payload: Uint8Array, from: string, member: string | undefined): void {
-    const message = { payload, from, member }
-    for (const bound of this.#messageCalls) this.#listeners.later(() => bound(message))
+    this.#backlog.add(this.#fanoutOf('message', { payload, from, member }, payload.length))
   }
 
-  /** Each listener gets copies, so that it cannot change the keys in use. */
   emitKeys(keyring: readonly Uint8Array[]): void {
-    for (const bound of this.#keyCalls) {
-      const copies = keyring.map((key) => key.slice())
-      this.#listeners.later(() => bound(copies))
+    this.#backlog.add(
+      this.#fanoutOf(
+        'keys',
+        keyring.map((key) => key.slice()),
+      ),
+    )
+  }
+
+  /** Addresses a value to those who listen now. Values share their list until a listener comes or goes. */
+  #fanoutOf(kind: Kind, value: unknown, sizeBytes = 0, textBytes = 0): Fanout<unknown> {
+    const audience = this.#audienceByKind.get(kind) ?? NOBODY
+    const listBytes = audience.list === undefined ? audience.all.size * POINTER_BYTES : 0
+    audience.list ??= [...audience.all]
+    const mayDrop = kind === 'user' || kind === 'message' || kind.startsWith('member-')
+    return {
+      kind,
+      calls: audience.list,
+      value,
+      sizeBytes,
+      moreBytes: textBytes + listBytes,
+      mayDrop,
     }
+  }
+
+  /** Only the listeners of `gap` get this one, since loops have buffers of their own. */
+  #gapFor(kind: string, missed: number): Fanout<unknown> {
+    this.#dropped += missed
+    this.#faults.count('reader', `listeners of ${kind}`, missed)
+    warnEachMinute(this.#parts, { kind, missed }, TOO_SLOW, kind)
+    return this.#fanoutOf('gap', { kind: 'gap', atMs: this.#parts.unixMs(), missed })
   }
 
   /** Ends all iterators; callbacks already due are still made. */
@@ -149,8 +204,4 @@ export class Hub implements Part {
     this.#errors++
     this.#errorLog.write(err, listener)
   }
-}
-
-function isKind<K extends NodeEventKind>(event: NodeEvent, kind: K): event is EventOfKind<K> {
-  return event.kind === kind
 }

@@ -1,7 +1,7 @@
 // Converts notices of the core into events for the application.
 
 import type { Notice } from '../../../core/index.ts'
-import type { Member, NodeEvent, Why } from '../../api/event-api.ts'
+import type { EventOfKind, Member, NodeEvent, Why } from '../../api/event-api.ts'
 import { eventIdText, payloadText } from '../../base/payload.ts'
 
 /** The name of test rumors, which applications do not receive. */
@@ -52,6 +52,13 @@ export function userEvent(
     author: notice.author,
   }
   return isLarge ? withLazyText(event, payload) : event
+}
+
+/** The heap that the text of a user event takes. One character beyond Latin-1 makes all take two bytes. */
+export function textBytesOf(event: EventOfKind<'user'>): number {
+  if (event.payload.length > TEXT_AT_ONCE_BYTES_MAX) return 0
+  const { length } = event.text
+  return length === event.payload.length ? length : 2 * length
 }
 
 /** The text of a large payload doubles its memory, and many listeners never read it. */

@@ -19,7 +19,7 @@ const encoder = new TextEncoder()
 
 /** Throws `HEARSAY_CONFIG` for anything but a string with content. */
 function checkMessageName(what: string, name: unknown): void {
-  if (typeof name === 'string' && name !== '') return
+  if (typeof name === 'string' && name !== '') return checkText(what, name)
   throw configError(`${what}: a string that is not empty expected, got ${show(name)}`)
 }
 

@@ -15,7 +15,7 @@ import type { Clock } from '../../base/clock.ts'
 import { namedError } from '../../base/named-error.ts'
 import { abortReason, throwIfAborted } from '../../base/signals.ts'
 import { tooLarge } from '../../network/links/errors.ts'
-import type { MessageLimits } from '../../network/links/limits.ts'
+import type { NodeLimits } from '../../network/links/limits.ts'
 import { PAYLOAD_BYTES_MAX, type Parcel, sizeOf } from '../../network/links/parcel.ts'
 import type { Activity } from '../../reports/activity/activity.ts'
 import type { Channels, Opened } from '../channels/channels.ts'
@@ -52,7 +52,7 @@ export interface PublisherParts {
   readonly detour: Detour
   readonly direct: DirectRoute
   readonly gate: JoinGate
-  readonly limits: MessageLimits
+  readonly limits: NodeLimits
   readonly log: PublishLog
   readonly peers: Peers
   readonly roles: MemberRoles

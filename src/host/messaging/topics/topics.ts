@@ -15,6 +15,7 @@ import type { SubscribeOptions, Topic, TopicOptions } from '../../api/messages-a
 import type { Waiting } from '../../api/waiting-api.ts'
 import { checkWaiting, configError, isObject, show } from '../../base/arguments.ts'
 import { remaining, waitAtMost } from '../../base/async/waiting.ts'
+import { CallTable } from '../../base/call-table.ts'
 import { nameText, payloadBytes } from '../../base/payload.ts'
 import { throwIfAborted } from '../../base/signals.ts'
 import type { Links } from '../../network/links/links.ts'
@@ -65,6 +66,7 @@ export class Topics {
   readonly peers: Peers
   readonly #parts: TopicsParts
   readonly #gaps: Gaps
+  readonly #subscriberCalls: CallTable
   readonly #remotePublishers: RemotePublishers
   readonly #detour: Detour
   readonly #direct: DirectRoute
@@ -76,6 +78,7 @@ export class Topics {
   constructor(given: TopicsParts) {
     const { channels, clock, requests } = given
     this.#parts = given
+    this.#subscriberCalls = new CallTable(given.limits, 'subscribers')
     this.#gaps = new Gaps(given)
     const base = {
       ...given,
@@ -144,7 +147,8 @@ export class Topics {
         : (message, options = NO_OPTIONS) =>
             this.#publisher.withoutReceipts(opened, message, options),
       subscribe: subscribe as Topic<unknown>['subscribe'],
-      subscribers: (options) => this.#subscribers(opened.name, options),
+      subscribers: (options) =>
+        this.#subscriberCalls.run(() => this.#subscribers(opened.name, options)),
     }
   }
 

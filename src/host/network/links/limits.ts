@@ -1,7 +1,7 @@
 // The sizes of the tables and queues that hold messages. Tests on a virtual cluster can lower them.
 
 import { HearsayError } from '../../../core/index.ts'
-import { Budget, COST_BYTES } from '../../base/budget.ts'
+import { Budget, COST_BYTES, HEAP_IS_FULL } from '../../base/budget.ts'
 import type { Faults } from '../../reports/faults/faults.ts'
 
 /** The sizes of a node's tables and queues for messages. */
@@ -45,9 +45,7 @@ export const tableBudget = ({ budget }: NodeLimits): Budget => budget?.part() ??
 
 /** Completes an error about a table that takes no more. */
 export const whyFull = (isAtLimit: boolean): string =>
-  isAtLimit
-    ? 'which is the limit'
-    : "and hearsay's share of the heap is nearly used up (see --max-old-space-size)"
+  isAtLimit ? 'which is the limit' : HEAP_IS_FULL
 
 /** Messages that wait only for a late receipt may take this share of a queue. */
 const LATE_SHARE = 1 / 64

@@ -62,7 +62,7 @@ const counted = {
     page: 'troubleshooting/messages.md',
   },
   reader: {
-    says: 'a loop was too slow, and lost messages, events or changes',
+    says: 'a loop or listener was too slow, and lost messages, events or changes',
     fix: 'read faster, raise bufferSize, or end a loop that nothing reads',
     metrics: ['events_dropped_total', 'state_watch_dropped_total', 'state_watch_gaps_total'],
     alerts: [LASTING],

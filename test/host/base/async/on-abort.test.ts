@@ -2,6 +2,7 @@
 
 import { getEventListeners } from 'node:events'
 import { expect, test } from 'vitest'
+import { Budget } from '../../../../src/host/base/budget.ts'
 import { EventStream } from '../../../../src/host/messaging/events/event-stream.ts'
 
 test('a thousand readers and one signal make one listener, and all end with it', async () => {
@@ -9,7 +10,12 @@ test('a thousand readers and one signal make one listener, and all end with it',
   const ended: EventStream[] = []
   const [first, ...others] = Array.from({ length: 1000 }, () => {
     const onEnd = (stream: EventStream) => void ended.push(stream)
-    return new EventStream({ signal: stop.signal, onEnd, onDrop: () => undefined })
+    return new EventStream({
+      budget: new Budget(),
+      signal: stop.signal,
+      onEnd,
+      onDrop: () => undefined,
+    })
   })
   expect(getEventListeners(stop.signal, 'abort')).toHaveLength(1)
   await first?.return()
@@ -21,6 +27,11 @@ test('a thousand readers and one signal make one listener, and all end with it',
 test('a reader that comes after the signal has ended at once', () => {
   const ended: EventStream[] = []
   const onEnd = (stream: EventStream) => void ended.push(stream)
-  const stream = new EventStream({ signal: AbortSignal.abort(), onEnd, onDrop: () => undefined })
+  const stream = new EventStream({
+    budget: new Budget(),
+    signal: AbortSignal.abort(),
+    onEnd,
+    onDrop: () => undefined,
+  })
   expect(ended).toEqual([stream])
 })

@@ -2,6 +2,7 @@
 
 import { expect, test } from 'vitest'
 import type { NodeEvent, NodeEventKind } from '../../../../src/host/api/event-api.ts'
+import { Budget } from '../../../../src/host/base/budget.ts'
 import { EVENTS_MAX, EventStream } from '../../../../src/host/messaging/events/event-stream.ts'
 
 const event = (atMs: number): NodeEvent => ({
@@ -17,6 +18,7 @@ const event = (atMs: number): NodeEvent => ({
 function open(options: { signal?: AbortSignal; kinds?: readonly NodeEventKind[] } = {}) {
   const counts = { ends: 0, drops: 0 }
   const stream = new EventStream({
+    budget: new Budget(),
     ...options,
     onEnd: () => counts.ends++,
     onDrop: () => counts.drops++,
