@@ -25,6 +25,8 @@ export async function unlessSilent(
   work: Promise<void>,
 ): Promise<'ended' | 'silent'> {
   const ended = work.then(() => true)
+  const endsWithin = async (timeoutMs: Millis) =>
+    (await waitAtMost(clock, { timeoutMs }, ended)) === true
   const halfMs = silentMs / 2
   const startMs = clock.now()
   const lateMs = 2 * links.paths.lateAfterMs(name)
@@ -34,14 +36,14 @@ export async function unlessSilent(
     2 * lateMs < halfMs &&
     Number.isFinite(links.silentMs(name))
   ) {
-    if (await waitAtMost(clock, { timeoutMs: lateMs }, ended)) return 'ended'
+    if (await endsWithin(lateMs)) return 'ended'
     if (!links.paths.isLate(name)) links.ping(name)
-    if (await waitAtMost(clock, { timeoutMs: lateMs }, ended)) return 'ended'
+    if (await endsWithin(lateMs)) return 'ended'
     if (links.paths.lateness.hasOnly(name) && links.silentMs(name) >= lateMs) return 'silent'
   }
   let timeoutMs = Math.max(1, startMs + halfMs - clock.now())
   let isPinged = false
-  while ((await waitAtMost(clock, { timeoutMs }, ended)) !== true) {
+  while (!(await endsWithin(timeoutMs))) {
     const leftMs = Math.floor(halfMs - links.silentMs(name))
     if (leftMs <= 0 && isPinged) return 'silent'
     isPinged = leftMs <= 0
