@@ -11,10 +11,10 @@ import {
 import type { SharedKind, StateReadyOptions } from '../api/shared-api.ts'
 import type { NodeState } from '../api/state-api.ts'
 import type { Waiting } from '../api/waiting-api.ts'
+import { CallTable } from '../base/call-table.ts'
 import type { Clock } from '../base/clock.ts'
 import { codecs } from '../base/codecs.ts'
-import type { Part } from '../base/part.ts'
-import type { Faults } from '../reports/faults/faults.ts'
+import type { MemberChange, Part } from '../base/part.ts'
 import { MAP_READERS, READABLE_REQUEST } from './map-readers.ts'
 import { OwnState } from './own-keys.ts'
 import { SharedState } from './shared.ts'
@@ -24,13 +24,14 @@ import { explainKey } from './state-explain.ts'
 import { laggardsOf, listShared } from './state-listing.ts'
 import { type StateReadyParts, stateReady } from './state-ready.ts'
 import { Vouching, type VouchingParts } from './vouching.ts'
+import type { WatchersParts } from './watchers.ts'
 
 export interface NodeStateParts
   extends StateAsker,
     CompareParts,
+    WatchersParts,
     Omit<VouchingParts, 'isFetching'> {
   readonly clock: Clock
-  readonly faults: Faults
   readonly selfName: string
   readonly aloneAfterMs?: number | undefined
   readonly reads: StateReads
@@ -72,6 +73,10 @@ export class StateOfNode implements Part {
     else this.#shared.hear(notice)
   }
 
+  memberChanged(notice: MemberChange): void {
+    this.#own.memberChanged(notice)
+  }
+
   /** Ends all watches. Calls of `ready` that wait for a key reject with `why`. */
   close(why: Error): void {
     this.#whyEnded = why
@@ -106,7 +111,7 @@ function stateOf(
     query,
     watch,
     stats,
-    sync: parts.sync,
+    sync: new CallTable(parts.limits, 'state.sync').counted(parts.sync),
     map,
     multi,
     custom,
@@ -120,8 +125,12 @@ function stateOf(
     laggards: () => laggardsOf(parts.reads),
     explain: (name: string, key = '', kind: SharedKind = 'map') =>
       explainKey(parts, kind, { name, key }),
-    compare: (name: string, key = '', kind: SharedKind = 'map', options?: Waiting) =>
-      compareKey(parts, { kind, name, key }, options),
-    ready: (options?: StateReadyOptions) => stateReady(readyParts, options),
+    compare: new CallTable(parts.limits, 'state.compare').counted(
+      (name: string, key: string = '', kind: SharedKind = 'map', options?: Waiting) =>
+        compareKey(parts, { kind, name, key }, options),
+    ),
+    ready: new CallTable(parts.limits, 'state.ready').counted((options?: StateReadyOptions) =>
+      stateReady(readyParts, options),
+    ),
   })
 }
