@@ -187,8 +187,8 @@ export const layers: readonly Layer[] = [
   // Bundled with the sources, to reach the decoders that the package does not export.
   { folder: 'verify/fuzz', may: ['src', 'bench/support'], npm: ['hearsay'], node: true },
   { folder: 'verify/votes', may: ['src', 'bench/support'], npm: [], node: true },
-  // Drives built agents from outside, as their users do.
-  { folder: 'verify/faults', may: [], npm: [], node: true },
+  // Drives the built package from outside, as its users do.
+  { folder: 'verify/faults', may: [], npm: ['hearsay'], node: true },
   {
     folder: 'test',
     may: ['src', 'bench', 'verify', 'scripts'],
