@@ -8,7 +8,7 @@ import type { Listed } from './listing.ts'
 import { callRoll, type RollCallParts } from './roll-call.ts'
 import type { Obstacle } from './roll-call-rule.ts'
 import { type Applicant, chooseSeats } from './seating.ts'
-import { isSameSeating, SEATS_MAX, type Seat, type Term } from './term.ts'
+import { isQuorum, isSameSeating, SEATS_MAX, type Seat, type Term } from './term.ts'
 import { changeTerm, isIn, type Proposal, type ProposerParts } from './term-change.ts'
 
 /** The members nearest to this key know the term, so that a member among many finds it. */
@@ -197,5 +197,15 @@ function nextSeats(
     size: before.length,
     nowMs,
   })
-  return chosen.map(({ seat }) => seat)
+  return withAnsweringQuorum(
+    chosen.map(({ seat }) => seat),
+    polled,
+  )
+}
+
+/** A term needs a quorum of its own seats. If only half have answered, one of these must be the first. */
+function withAnsweringQuorum(seats: readonly Seat[], polled: Answers): readonly Seat[] {
+  const first = seats.find(isIn(polled))
+  if (first === undefined || isQuorum({ seats }, isIn(polled))) return seats
+  return [first, ...seats.filter((seat) => seat !== first)]
 }

@@ -20,6 +20,8 @@ const PAUSE_MS_MIN = 5
 const PAUSE_MS_MAX = 2000
 /** A seat that has promised and hears of no new term proposes one itself, after so many times for an answer. */
 const STUCK_ANSWERS = 3
+/** A seat without claims holds up a leave for this time at most, since a roll call loses nothing then. */
+const EMPTY_SEAT_MS = 250
 /** Among many members, the first seat tells a new registrar within this time. */
 const REGISTRY_MS = 5000
 /** Seats that the seeds have not listed yet are looked up again, at pauses between these. */
@@ -49,6 +51,7 @@ export class Reviewer {
   #isStale = false
   /** A leave need not wait for a hand-over of the seat any more. */
   #hasResigned = false
+  #resignMs = Number.POSITIVE_INFINITY
   #dueMs = Number.POSITIVE_INFINITY
   #reviewedMs = Number.NEGATIVE_INFINITY
   #promisedMs: Millis = 0
@@ -92,7 +95,7 @@ export class Reviewer {
   adopted(ownSeat: Seat | undefined): void {
     this.#ownSeat = ownSeat
     this.adoptedMs = this.#host.clock.now()
-    this.#hasResigned &&= this.#parts.records.version === 0
+    this.#hasResigned = false
     this.obstacle = undefined
     this.#parts.envoy.failures = 0
     this.memberChanged()
@@ -102,13 +105,13 @@ export class Reviewer {
     if (this.state === 'closed') return
     this.state = 'leaving'
     this.#parts.envoy.failures = 0
-    // Without claims, a roll call loses nothing.
-    this.#hasResigned = this.#parts.records.version === 0
+    if (this.#parts.records.version === 0) this.#resignMs = this.#host.clock.now() + EMPTY_SEAT_MS
     if (!this.isIdle) this.#by(this.#host.clock.now())
   }
 
   get isIdle(): boolean {
-    return !this.#isSeat || this.#hasResigned || !this.#host.roster.hasOthers
+    const { clock, roster } = this.#host
+    return !this.#isSeat || this.#hasResigned || !roster.hasOthers || clock.now() >= this.#resignMs
   }
 
   close(): void {

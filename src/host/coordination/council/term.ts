@@ -29,7 +29,7 @@ export function idOf(epoch: number, process: string): string {
 export const epochOf = (id: string): number => Number(id.slice(0, EPOCH_DIGITS))
 
 /** More than half of the seats, or half of them with the first. Any two quorums share a seat. */
-export function isQuorum({ seats }: Term, has: (seat: Seat) => boolean): boolean {
+export function isQuorum({ seats }: Pick<Term, 'seats'>, has: (seat: Seat) => boolean): boolean {
   let votes = 0
   for (const seat of seats) if (has(seat)) votes += seat === seats[0] ? 3 : 2
   return votes > seats.length
