@@ -101,7 +101,8 @@ async function holdKeys(cluster: SimCluster): Promise<void> {
         { length: Math.min(KEYS_AT_ONCE, keys - from) },
         (_, at) => from + at,
       )
-      const claim = (at: number) => (nodes[at % nodes.length] as Node).claim(`order ${at}`)
+      const claim = (at: number) =>
+        (nodes[at % nodes.length] as Node).claim(`order ${at}`, { ttlMs: 3_600_000 })
       won += await countWins(cluster, numbers.map(claim))
     }
     return won
