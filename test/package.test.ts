@@ -1,7 +1,7 @@
 // Tests that the manifest has all entry points for every kind of project. `npm run check:package`
 // tests the package itself.
 
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { OLDEST } from '../src/adapters/versions.ts'
@@ -21,13 +21,16 @@ const entries = Object.entries(manifest.exports).flatMap(([name, target]) =>
 )
 
 for (const { name, target } of entries) {
-  const source = target.default.replace('./dist/', '').replace('.js', '')
+  const path = target.default.replace('./dist/', '').replace('.js', '')
+  // A layer that exports only a part of its index has that part in `public.ts`.
+  const part = path.replace(/index$/, 'public')
+  const source = existsSync(join(root, `src/${part}.ts`)) ? part : path
 
   test(`hearsay${name && `/${name}`} has types for import, for require and for old compilers`, () => {
     expect(target).toEqual({
-      types: { require: `./dist/types/${source}.d.ts`, default: `./dist/${source}.d.ts` },
-      require: `./dist/${source}.cjs`,
-      default: `./dist/${source}.js`,
+      types: { require: `./dist/types/${source}.d.ts`, default: `./dist/${path}.d.ts` },
+      require: `./dist/${path}.cjs`,
+      default: `./dist/${path}.js`,
     })
     if (name === '') return
     expect(manifest.typesVersions['*'][name]).toEqual([`./dist/types/${source}.d.ts`])

@@ -6,7 +6,6 @@ import { readdirSync } from 'node:fs'
 export const SLOW: readonly string[] = [
   'test/agent/activity/slow-members.test.ts',
   'test/agent/connections.test.ts',
-  'test/agent/doctor-release.test.ts',
   'test/agent/kv-invalid-input.test.ts',
   'test/agent/kv-lists.test.ts',
   'test/agent/kv.test.ts',
@@ -67,7 +66,6 @@ export const SLOW: readonly string[] = [
   'test/host/coordination/one-holder.test.ts',
   'test/host/coordination/opening-tables.test.ts',
   'test/host/coordination/outdated-voters.test.ts',
-  'test/host/coordination/progress.test.ts',
   'test/host/coordination/turns.test.ts',
   'test/host/coordination/schedules/history-cost.test.ts',
   'test/host/coordination/schedules/history-storm.test.ts',

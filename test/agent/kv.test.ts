@@ -325,6 +325,7 @@ describe('shared maps', () => {
       sizeBytes: 3,
       text: '100',
       valueBase64: 'MTAw',
+      hash: 'ad57366865126e55649ecb23ae1d48887544976efea46a48eb5d85a6eeb4d306',
       writer: 'ann',
       written: '2026-01-02T03:04:05.678Z',
       slots: 1,

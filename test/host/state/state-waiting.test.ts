@@ -344,7 +344,9 @@ test('after half of the members were killed, sync() names the way out', async ()
   for (const name of ['n3', 'n4']) cluster.crash(name)
   await cluster.run(60_000)
   const node = cluster.node('n1')
-  await expect(settled(cluster, node.state.sync())).rejects.toThrow('remove those that will not')
+  await expect(settled(cluster, node.state.sync())).rejects.toThrow(
+    'remove one only if you have seen on its host that it has stopped for good',
+  )
   for (const name of node.state.stats().waitingFor) await node.remove(name)
   expect(await settled(cluster, node.state.sync())).toEqual({ synced: 1, needed: 1 })
 })
