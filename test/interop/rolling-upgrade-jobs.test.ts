@@ -25,7 +25,7 @@ const EARLY_MS = 50
 const KEYS_EACH_STEP = 4
 const FULL_TAGS = { k: 'x'.repeat(500) }
 const REASON = /runs? release 0\.10\.0/
-/** Release 0.10.0 takes a member with such tags for one of a far earlier release, in its log and in `doctor`. */
+/** Release 0.10.0 misreads the release of a member with such tags, in its log and in `doctor`. */
 const MISTAKES_FULL_TAGS = /runs an earlier release.*\(member: shop-2-0\)/
 /** A rolled back member cannot see the end of a key that the council granted, and may report that run as lost. */
 const MISSES_AN_END =

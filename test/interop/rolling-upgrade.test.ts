@@ -1,6 +1,6 @@
 // The rolling upgrade from the last release and its rollback, with real processes under steady calls: members, events,
 // topics, requests, shared values, data folders and rate limits. rolling-upgrade-jobs.test.ts adds locks and jobs.
-// Times only excuse what the guarantees allow, so a slow machine fails nothing.
+// Measured stalls excuse only what the guarantees allow. It runs in real time, so an overloaded machine can fail it.
 
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
 import { install } from '../adapters/support/install.ts'

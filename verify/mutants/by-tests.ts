@@ -1,4 +1,4 @@
-// Runs one test file against the core with a defect. Rules for megabytes, weeks and earlier releases
+// Runs one test file against the core with a defect. Rules for megabytes and weeks
 // are beyond the reach of random schedules, so their own tests must find the defect.
 
 import { writeFileSync } from 'node:fs'

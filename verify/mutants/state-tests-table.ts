@@ -1,4 +1,4 @@
-// Defects of replicated state that only show with much data, after weeks, beside earlier releases, or very rarely.
+// Defects of replicated state that only show with much data, after weeks, or very rarely.
 // The `aim` of each row is the test file that must fail.
 
 import { compactionRows } from './compaction-table.ts'
@@ -90,7 +90,7 @@ const rows: readonly TestedRow[] = [
   },
   {
     name: 'cut-delta-applied',
-    defect: 'applies a cut delta of an earlier release',
+    defect: 'applies a delta that is cut a second time',
     aim: 'core/state/pulls',
     file: 'state/pulls.ts',
     find: 'chunk.isCut && cut === undefined',
