@@ -34,7 +34,7 @@ export const COST_BYTES = {
   queuedLock: 3072,
   lease: 5632,
   /** A scheduled run, or the wait for it, beside its call of `once`. More would refuse runs that a small heap holds. */
-  scheduledRun: 2304,
+  scheduledRun: 2560,
   /** A key that a voter remembers. */
   takenKey: 640,
 } as const
