@@ -5,7 +5,7 @@ import type { ClaimOptions } from 'hearsay'
 import { isRefusing } from '../outages.ts'
 import { NEVER, type Run, votes, type World } from '../world.ts'
 import { RECORD_MS, REFILL_MS, stopsIn, wasEmpty } from './conditions.ts'
-import { hasEvidence } from './detection.ts'
+import { hasEvidence, KILL_KNOWN_MS, silenceKnownMs } from './detection.ts'
 
 export type Quorum = ClaimOptions['quorum']
 
@@ -28,6 +28,8 @@ const SEATED_MS = 70_000
 const ROUND_MS = 2000
 /** Two councils have become one this long after their members have met. */
 const MERGE_MS = 10_000
+/** A roll call waits this long for the leases of a member that has failed in silence. */
+const LEASE_MS = 30_000
 
 /** The default, its explicit form, and a number that sometimes allows for more members than the first ones. */
 export function quorumsOf({ plan }: World): readonly Quorum[] {
@@ -75,6 +77,22 @@ export function hasCouncil(world: World, fromMs: number, toMs: number): boolean 
     const others = stopsIn(world, stopMs - REFILL_MS, stopMs + REFILL_MS)
     return isAlone && 2 * new Set([...silent, ...others]).size < seatsMinAt(world, stopMs)
   })
+}
+
+/**
+ * How long a roll call may wait for leases after kills at this time. It waits if the council has lost its quorum together
+ * with an outbound-only worker: a killed worker looks like a silent one, whose lease only the lost seats may have known.
+ */
+export function leaseWaitMs(world: World, atMs: number): number {
+  const killed = world.runs.filter(
+    ({ isKilled, stopMs }) => isKilled && Math.abs(stopMs - atMs) <= KILL_KNOWN_MS,
+  )
+  const mayLoseQuorum = 2 * killed.filter(votes).length >= Math.max(1, seatsMinAt(world, atMs))
+  const workers = mayLoseQuorum ? killed.filter((run) => !votes(run)) : []
+  return Math.max(
+    0,
+    ...workers.map((run) => run.stopMs - atMs + silenceKnownMs(world, run) + LEASE_MS),
+  )
 }
 
 /** Whether a hold must still exclude other runs now. */

@@ -3,7 +3,7 @@
 import { pick } from '../plan.ts'
 import { type MakeWorkload, NEVER, type World } from '../world.ts'
 import { isConnected } from './conditions.ts'
-import { quorumsOf } from './council.ts'
+import { leaseWaitMs, quorumsOf } from './council.ts'
 import { ghostsIn, hasEvidence } from './detection.ts'
 import { Executions } from './executions.ts'
 
@@ -49,8 +49,8 @@ function checkMoves(world: World, task: Executions): void {
   for (const [index, { run, untilMs }] of all.entries()) {
     if (run.stopMs > untilMs || run.stopMs === NEVER) continue
     const atMs = run.stopMs
-    const limitMs =
-      MOVES_MS + world.slackMs + (run.isKilled && !hasEvidence(world, run) ? leaseMs : 0)
+    const ownLeaseMs = run.isKilled && !hasEvidence(world, run) ? leaseMs : 0
+    const limitMs = MOVES_MS + world.slackMs + Math.max(ownLeaseMs, leaseWaitMs(world, atMs))
     const nextMs = all[index + 1]?.fromMs ?? NEVER
     const toMs = Math.min(nextMs, atMs + limitMs)
     const hasSilentVoter = ghostsIn(world, atMs, toMs).some(
