@@ -41,6 +41,7 @@ export const COST_BYTES = {
 
 /** The heap of the waiting calls that `call-table.ts` counts, by their names in the API. */
 export const CALL_BYTES = {
+  broadcast: 3072,
   write: 512,
   'write with acks': 4608,
   'state.sync': 3072,

@@ -30,6 +30,16 @@ test.each(BURSTING)('a burst of %s beside a paused member ends, or is refused', 
   if (name === 'node.singleton') expect([...errors]).toEqual(['HEARSAY_QUEUE_FULL'])
 })
 
+test('the broadcasts of one turn are refused beyond the budget, with one error', async () => {
+  useBudget(0)
+  await using rig = await pair()
+  const calls = Array.from({ length: BURST }, () => rig.node.broadcast(NAME, ''))
+  const results = await rig.cluster.complete(Promise.allSettled(calls))
+  const errors = results.flatMap((result) => (result.status === 'rejected' ? [result.reason] : []))
+  expect(errors).toHaveLength(BURST - SHORT_ENTRIES)
+  expect([...new Set(errors)]).toMatchObject([{ code: 'HEARSAY_QUEUE_FULL' }])
+})
+
 async function errorOf(call: (methodOf: (name: string) => Method) => unknown): Promise<Error> {
   await using rig = await pair()
   await serve(rig)

@@ -5,6 +5,7 @@ import type { Notice } from '../../../core/index.ts'
 import { TOPIC_EVENT } from '../../../core/index.ts'
 import type { Logger } from '../../api/node-api.ts'
 import { type Commands, errorFor, type OutcomeOf } from '../../base/async/commands.ts'
+import { CallTable } from '../../base/call-table.ts'
 import type { Clock } from '../../base/clock.ts'
 import type { Part } from '../../base/part.ts'
 import { eventIdText } from '../../base/payload.ts'
@@ -48,20 +49,26 @@ export class Broadcasting implements Part {
   #missed = 0
   /** Calls that have not given their event to the core yet. */
   #calls = 0
+  readonly #open: CallTable
+  /** A burst shares one error, as in `CallTable`. */
+  #refusal: Error | undefined
 
   constructor(parts: BroadcastingParts) {
     this.#parts = parts
+    this.#open = new CallTable(parts.limits, 'broadcast')
     parts.large.missed.on((count) => this.#noteMissed(count))
   }
 
   /** Resolves when the event is on its way. */
   async broadcast(event: Told): Promise<{ readonly id: string }> {
+    this.#open.enter()
     this.#calls++
     try {
       const headStart = this.#parts.headStart()
       return await (headStart === undefined ? this.#send(event) : this.#sendAfter(headStart, event))
     } finally {
       this.#calls--
+      this.#open.leave()
     }
   }
 
@@ -96,8 +103,13 @@ export class Broadcasting implements Part {
   async #send(event: Told): Promise<{ readonly id: string }> {
     const command = { kind: 'broadcast', ...event } as const
     const outcome = await this.#parts.commands.outcome(command)
+    this.#refusal =
+      outcome.kind === 'full' ? (this.#refusal ?? errorFor(outcome, command)) : undefined
     if (outcome.kind === 'event') return { id: eventIdText(outcome.event) }
-    if (outcome.kind === 'full') this.#parts.limits.faults?.count('queue', 'events')
+    if (this.#refusal !== undefined) {
+      this.#parts.limits.faults?.count('queue', 'events')
+      throw this.#refusal
+    }
     if (outcome.kind !== 'too-large' || this.#parts.isBesideSerf) throw errorFor(outcome, command)
     const sizeBytes = event.payload.length
     if (sizeBytes <= PAYLOAD_BYTES_MAX) return await this.#announce(event)
