@@ -235,6 +235,7 @@ function stateOf({ state, name }: NodeOptions, report: Report): StatePlan | unde
   if (known === undefined) {
     report(`state.durability: one of ${DURABILITIES.join(', ')} expected, got ${show(durability)}`)
   }
+  if (known === 'none' && !('dataDir' in state)) return undefined
   const isPath = typeof dataDir === 'string' && dataDir !== '' && !dataDir.includes('\0')
   if (!isPath) report(`state.dataDir: the path of a folder expected, got ${show(dataDir)}`)
   // The state belongs to one member, but a default name depends on which port is free.

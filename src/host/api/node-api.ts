@@ -112,8 +112,8 @@ export interface NodeOptions extends Partial<Tunables> {
 
 /** Where and how safely a node keeps its state. */
 export interface StateOptions {
-  /** A folder for this node alone; created if it does not exist. */
-  readonly dataDir: string
+  /** A folder for this node alone; created if it does not exist. Only `durability: 'none'` works without one. */
+  readonly dataDir?: string
   /**
    * `fsync`: a write resolves once it is on the disk. `async`, the default: it resolves at once and is on
    * the disk within a second. `none`: only the number of the process run is kept.
