@@ -137,6 +137,8 @@ export class SlowMembers implements Part {
   #note(member: string, row: Row, blockMs: Millis): void {
     const { links, logger } = this.#parts
     if (blockMs > 0) links.paths.lateness.roundTrips.keep(member)
+    // If the member has opened the link, only a dial shows the round trip without its blocks.
+    if (blockMs > 0 && row.blockMs === 0) links.paths.check(member)
     if (blockMs > 0 && row.blockMs === 0)
       logger.warn(
         { member, blockMs },

@@ -70,6 +70,7 @@ test('labels are escaped and limited in number, and totals stay exact', async ()
 
 test('doctor names a stuck link between two other members until it works again', async () => {
   await using cluster = await simCluster({ nodes: 3 })
+  await cluster.run(1000)
   const n2 = cluster.node('n2')
   const check = async () =>
     checkLinks(

@@ -16,6 +16,7 @@ async function rig(delayMs = 1) {
   const logger = { trace: ignore, debug: ignore, info: ignore, warn, error: ignore }
   const cluster = await simCluster({ nodes: 3, delayMs, options: { logger } })
   onTestFinished(() => cluster[Symbol.asyncDispose]())
+  await cluster.run(1000)
   const node = cluster.node('n1')
   cluster.node('n3').onRequest('price', () => 1)
   const ask = () => void node.request('n3', 'price').then(() => cluster.after(130, ask), ignore)
