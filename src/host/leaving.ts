@@ -196,7 +196,10 @@ function poll(leaving: Leaving, untilMs: Millis, isDone: () => boolean): Promise
 }
 
 function isIdle({ coordination, drain }: Leaving, ignored?: Partial<Unfinished>): boolean {
-  return isNone({ ...drain(), ...ignored }) && coordination.isHandedOver
+  const [work, needless] = [drain(), coordination.needless()]
+  const messages = Math.max(0, work.messages - needless.messages)
+  const requests = Math.max(0, work.requests - needless.requests)
+  return isNone({ ...work, messages, requests, ...ignored }) && coordination.isHandedOver
 }
 
 function isNone(unfinished: Unfinished): boolean {

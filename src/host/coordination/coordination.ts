@@ -153,6 +153,7 @@ export class Coordination implements Part {
   /** A parent in a line may have restarted. Among few members, the member table shows that soon. */
   connectionLost(name: string): void {
     this.#trustee.connectionLost(name)
+    this.leases.council.connectionLost(name)
     if (!this.tables.host.roster.isFew) this.leases.voter.memberChanged(name, false)
   }
 
@@ -208,6 +209,19 @@ export class Coordination implements Part {
     return this.tables.unplaced === 0 && !this.#hasUnplacedKeys
   }
 
+  /** The council's questions to late members. A leave need not wait for those, since the council goes on without them. */
+  needless(): Pick<Unfinished, 'messages' | 'requests'> {
+    const { links } = this.#parts
+    const needless = { messages: 0, requests: 0 }
+    for (const { to, messages } of links.queues()) {
+      const questions = this.leases.council.unanswered.get(to)
+      if (questions === undefined || !links.paths.isLate(to)) continue
+      needless.messages += messages - links.waitingFor(to).messages
+      needless.requests += questions
+    }
+    return needless
+  }
+
   get #hasUnplacedKeys(): boolean {
     const { council, host, reports } = this.leases
     // Beside a member of 0.10.0, no seat takes the end of a job.
@@ -246,12 +260,14 @@ export class Coordination implements Part {
 
 /** Builds the council, this node's voter, and the leases that stand on both. */
 function makeLeases(host: TableHost, parts: CoordinationParts): Leases {
-  const attendance = new Attendance(host)
+  const showsExits = parts.config.fastCrashDetection && !parts.config.tcpOnly
+  const attendance = new Attendance(host, showsExits)
   const hasExited = (name: string, run: string) => attendance.hasExited(name, run)
-  const claims = new Claims({ budget: tableBudget(parts.limits), hasExited })
+  const latestMs = (name: string, run: string) => attendance.latestMs(name, run)
+  const claims = new Claims({ budget: tableBudget(parts.limits), hasExited, latestMs })
   const [runs, tokens] = [new Runs(host.processId), new Tokens(host.clock)]
   const records = new ClaimRecords(host, claims, runs)
   const council = new Council({ ...parts, host, attendance, records, tokens })
   const voter = new Voter({ host, claims, council, runs, tokens })
-  return new Leases({ ...parts, host, council, runs, tokens, voter })
+  return new Leases({ ...parts, host, council, runs, tokens, voter, showsExits })
 }

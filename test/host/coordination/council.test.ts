@@ -42,6 +42,19 @@ describe('the seats', () => {
     expect(await seatsOf(cluster)).toHaveLength(3)
   })
 
+  test('return at once to a young process that has restarted, or was paused', async () => {
+    await using cluster = await quiet({ nodes: 3 })
+    await cluster.run(20_000)
+    cluster.kill('n3')
+    await cluster.run(3000)
+    cluster.start('n3')
+    await cluster.run(1000)
+    expect(await seatsOf(cluster)).toHaveLength(3)
+    cluster.freeze('n3', 12_000)
+    await cluster.run(20_000)
+    expect(await seatsOf(cluster)).toHaveLength(3)
+  })
+
   test('spread so that the loss of the fullest of three hosts stops nothing', async () => {
     const nodes = ['a1', 'a2', 'a3', 'a4', 'a5', 'b1', 'c1']
     await using cluster = await settled({

@@ -108,3 +108,23 @@ test.for([1, 2, 3])(
     await watch(40_000)
   },
 )
+
+test.for([
+  ['a worker', (name: string) => ({ outboundOnly: name === 'n4', ...options })],
+  ['behind a proxy', () => ({ tcpOnly: true, ...options })],
+] as const)(
+  'a long lock of a member that is %s outlasts its block, but not its kill',
+  async ([, optionsOf]) => {
+    await using cluster = await settled({ nodes: 4, options: optionsOf })
+    const { signal } = await cluster.complete(
+      cluster.node('n4').acquire('import', { ttlMs: 3_600_000 }),
+    )
+    const next = cluster.node('n1').lock('import', () => cluster.nowMs, { timeoutMs: 600_000 })
+    cluster.freeze('n4', 90_000)
+    await cluster.run(120_000)
+    expect(signal.aborted).toBe(false)
+    const killedMs = cluster.nowMs
+    cluster.kill('n4')
+    expect(await cluster.complete(next)).toBeGreaterThan(killedMs)
+  },
+)

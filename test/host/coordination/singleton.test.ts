@@ -44,7 +44,8 @@ test.each([undefined, 1])(
     await cluster.until(() => running().length === 2)
     cluster.heal()
     await cluster.until(() => cluster.viewsAgree())
-    await cluster.run(3000)
+    // The run with the lower token learns of the other at its next renewal.
+    await cluster.run(11_000)
     expect(running()).toHaveLength(1)
   },
 )

@@ -8,7 +8,9 @@ import type { Change, MemberView, Millis } from '../../../core/index.ts'
 import type { Clock } from '../../base/clock.ts'
 import type { Roster } from '../hand-over/roster.ts'
 import type { TableHost } from '../hand-over/table.ts'
+import { LEASE_MS } from '../hand-over/times.ts'
 import type { Absentee } from './messages.ts'
+import { SEASON_MS } from './seating.ts'
 import { isQuorum, type Seat, type Term } from './term.ts'
 
 const REMEMBERED_MAX = 4096
@@ -28,6 +30,8 @@ interface Presence {
   readonly runId: number | undefined
   readonly address: string
   bornMs: Millis
+  /** When its connection last closed. */
+  closedMs?: Millis
 }
 
 /** Begins with the run id that the process announces, so the member table shows which process has ended. */
@@ -47,6 +51,9 @@ export class Attendance {
   readonly #clock: Clock
   readonly #roster: Roster
   readonly #processId: string
+  /** Whether a refused connection proves the exit of a member that accepts connections. */
+  readonly #showsExits: boolean
+  readonly #latestMsByRun = new Map<string, Millis>()
   readonly #presenceByName = new Map<string, Presence>()
   readonly #endByRun = new Map<string, End>()
   readonly #endedMsByAddress = new Map<string, Millis>()
@@ -57,8 +64,10 @@ export class Attendance {
   leafSilentMs = Number.NEGATIVE_INFINITY
   /** A quorum of the term was in contact with this node at this time. */
   #contactMs = Number.NEGATIVE_INFINITY
+  #recent = { seats: 0, untilMs: 0 }
 
-  constructor({ clock, roster, processId, selfName }: TableHost) {
+  constructor({ clock, roster, processId, selfName }: TableHost, showsExits: boolean) {
+    this.#showsExits = showsExits
     this.#selfName = selfName
     this.#processId = processId
     this.#clock = clock
@@ -88,6 +97,7 @@ export class Attendance {
     // The member may have refuted a verdict.
     this.#endByRun.delete(`${runOf(runId)} ${name}`)
     this.#endByRun.delete(` ${name}`)
+    this.#latestMsByRun.delete(`${runOf(runId)} ${name}`)
     this.outdated.delete(name)
     this.unchecked.delete(name)
     if (version > OUTDATED_VERSION || name === this.#selfName) return
@@ -97,6 +107,10 @@ export class Attendance {
 
   #noteAbsence({ name, runId, status, hasCrashed, isLeaf }: MemberView, address: string): void {
     const nowMs = this.#clock.now()
+    const hasClosed =
+      nowMs < (this.#presenceByName.get(name)?.closedMs ?? Number.NEGATIVE_INFINITY) + VERDICT_MS
+    if (status === 'dead' && hasClosed && (isLeaf || !this.#showsExits))
+      remember(this.#latestMsByRun, `${runOf(runId)} ${name}`, nowMs + LEASE_MS)
     this.#presenceByName.delete(name)
     this.unchecked.delete(name)
     this.outdated.delete(name)
@@ -173,6 +187,21 @@ export class Attendance {
     return this.#endByRun.get(keyOf(name, process)) ?? this.#endByRun.get(` ${name}`)
   }
 
+  connectionLost(name: string): void {
+    const presence = this.#presenceByName.get(name)
+    if (presence !== undefined) presence.closedMs = this.#clock.now()
+  }
+
+  /**
+   * The latest end of the leases of a process. No check proves the exit of a worker, or one behind a proxy. But a blocked
+   * process keeps its connections. So one that closed them and then failed gets a default lease, in which it aborts if it runs.
+   */
+  latestMs(name: string, process: string): Millis {
+    const latestMs =
+      this.#latestMsByRun.size === 0 ? undefined : this.#latestMsByRun.get(keyOf(name, process))
+    return latestMs ?? Number.POSITIVE_INFINITY
+  }
+
   /** Whether the process at this address has ended after this time. */
   hasEndedAt(address: string, sinceMs: Millis): boolean {
     return (this.#endedMsByAddress.get(address) ?? Number.NEGATIVE_INFINITY) > sinceMs
@@ -187,6 +216,16 @@ export class Attendance {
 
   forget(address: string): void {
     this.#silentByAddress.delete(address)
+  }
+
+  /** Notes that a term with so many seats has ended. */
+  noteVacated(seats: number): void {
+    if (seats >= this.recentSeats) this.#recent = { seats, untilMs: this.#clock.now() + SEASON_MS }
+  }
+
+  /** The most seats of the last minute. A process that restarts, or returns from a pause, gets its seat back at once. */
+  get recentSeats(): number {
+    return this.#clock.now() < this.#recent.untilMs ? this.#recent.seats : 0
   }
 
   /** Call it after each change of a seat, and with `isNew` for each new term. */

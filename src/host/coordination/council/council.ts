@@ -198,6 +198,7 @@ export class Council {
     const hasRestarted = attendance.memberChanged(member, change)
     if (change === 'suspect' || !member.hearsay) return hasRestarted
     if (hasRestarted || change !== 'update') this.#informed.delete(name)
+    if (!this.#host.roster.lives(name)) envoy.unanswered.delete(name)
     const isSeat = this.term?.seats.some((seat) => seat.name === name) === true
     if (isSeat) this.#ranking = undefined
     if (isSeat && this.term) attendance.checkQuorum(this.term, false)
@@ -207,6 +208,10 @@ export class Council {
     if (change === 'failed' && isSeat) this.#fence.check()
     this.#reviewer.memberChanged()
     return hasRestarted
+  }
+
+  connectionLost(name: string): void {
+    this.#parts.attendance.connectionLost(name)
   }
 
   /** Takes the word of an operator that a member has stopped for good. Returns whether the council missed it. */
@@ -221,6 +226,10 @@ export class Council {
   /** Begins to hand the seat of this node over. */
   leave(): void {
     this.#reviewer.leave()
+  }
+
+  get unanswered(): Envoy['unanswered'] {
+    return this.#parts.envoy.unanswered
   }
 
   /** Whether a leave need not wait: this node has no seat, or no member can take it. */
@@ -284,6 +293,7 @@ export class Council {
     this.#ranking = undefined
     this.#informed.clear()
     if (this.isSeat) this.#releaseCheck.run()
+    attendance.noteVacated(before?.seats.length ?? 0)
     attendance.checkQuorum(term, true)
     if (this.#reviewer.state !== 'closed')
       this.#fence.follow(this.#ownSeat, term.origin !== before?.origin)

@@ -49,6 +49,8 @@ export interface EnvoyParts {
 export class Envoy {
   /** The steps that have failed in a row. */
   failures = 0
+  /** The members that owe an answer, each with the number of questions that still wait. */
+  readonly unanswered = new Map<string, number>()
   readonly #parts: EnvoyParts
   readonly #cursorsByProcess = new Map<string, { pulled: Cursor; pushed: Cursor }>()
 
@@ -65,16 +67,24 @@ export class Envoy {
   async ask(name: string, question: Question): Promise<Answer | undefined> {
     const { acceptor, attendance, host, onAnswer } = this.#parts
     if (name === host.selfName) return this.#parts.answer(question)
+    const { unanswered } = this
+    let hasAnswered = false
+    unanswered.set(name, (unanswered.get(name) ?? 0) + 1)
     try {
       const payload = JSON.stringify({ term: acceptor.term, ...question })
       const asking = host.request(name, COUNCIL_REQUEST, payload, { timeoutMs: this.answerMs })
       const answer = readAnswer((await host.paths.unlessDoubted(name, asking)).text)
+      hasAnswered = true
       attendance.noteAnswer(name, answer.ageMs)
       onAnswer(answer)
       return answer
     } catch (error) {
       if (isUnsupported(error)) attendance.noteAnswer(name, undefined)
       return undefined
+    } finally {
+      const open = Math.max(0, (unanswered.get(name) ?? 0) - 1)
+      if (open === 0 && (hasAnswered || !host.roster.lives(name))) unanswered.delete(name)
+      else unanswered.set(name, open)
     }
   }
 

@@ -148,7 +148,7 @@ export function wantedSeats(parts: Known, vacated = 0): readonly string[] {
   const applicants = {
     staying: staying.map((name) => applicantOf(parts, name)),
     others: [...host.roster.names].filter(isFree).map((name) => applicantOf(parts, name)),
-    size: before.length,
+    size: Math.max(before.length, attendance.recentSeats),
     nowMs: host.clock.now(),
   }
   const chosen = chooseSeats(applicants).map(({ name }) => name)
@@ -194,7 +194,7 @@ function nextSeats(
     // A member that has moved keeps its seat at the new address.
     staying: staying.map((seat) => applicant({ ...seat, ...seatOf(seat.name, seat.process) })),
     others: others.map(([name, { process }]) => applicant(seatOf(name, process))),
-    size: before.length,
+    size: Math.max(before.length, attendance.recentSeats),
     nowMs,
   })
   return withAnsweringQuorum(

@@ -18,6 +18,8 @@ import { isQuorum, SEATS_MAX, type Seat, type Term } from './term.ts'
 const RANK_MS = 250
 const PAUSE_MS_MIN = 5
 const PAUSE_MS_MAX = 2000
+/** A seed waits two seconds to be found. Meanwhile the pause stays as after so many failures, so work begins on time. */
+const FAILURES_AT_START = 3
 /** A seat that has promised and hears of no new term proposes one itself, after so many times for an answer. */
 const STUCK_ANSWERS = 3
 /** A seat without claims holds up a leave for this time at most, since a roll call loses nothing then. */
@@ -225,8 +227,10 @@ export class Reviewer {
     if (this.state === 'closed') return
     if (finding.kind === 'chosen') this.#parts.onChosen(finding.term, finding.polled.keys())
     else if (this.#term === before) {
-      envoy.failures++
       this.obstacle = finding.kind === 'failed' ? finding.obstacle : undefined
+      const isStarting = this.obstacle?.kind === 'starting'
+      envoy.failures = isStarting ? FAILURES_AT_START : envoy.failures + 1
+      this.#doubts ||= isStarting
       this.#hasResigned ||=
         this.state === 'leaving' && (finding.kind === 'sound' || this.obstacle !== undefined)
     }

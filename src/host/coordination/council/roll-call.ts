@@ -61,12 +61,15 @@ type Finding = 'reached' | 'vacant' | 'silent'
 /** `known` has the answers of the seats. Among many, a roll call that they show to be in vain asks no further member. */
 export async function callRoll(parts: RollCallParts, known: Answers): Promise<RollCallResult> {
   const { attendance, envoy, host, listing } = parts
+  const isCold = openTerms(known.values()).length === 0
+  const isSought = [...known.values()].some((answer) => answer.isSought)
+  if (isCold && isSought) return { obstacle: { kind: 'starting' } }
   const listed = await listing.lookUp()
   const call = new RollCall(parts, listed)
   await call.dial(known)
   call.noteStrangers(known)
   const early = judgeRollCall(call.facts(known, []))
-  const isInVain = early !== undefined && openTerms(known.values()).length > 0 && !host.roster.isFew
+  const isInVain = early !== undefined && !isCold && !host.roster.isFew
   if (isInVain || early?.kind === 'outdated') return { obstacle: early as Obstacle }
   const members = [host.selfName, ...host.roster.names]
   const answers = await envoy.poll([...members, ...host.roster.leaves])

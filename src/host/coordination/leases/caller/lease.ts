@@ -34,6 +34,8 @@ export interface LeaseParts {
   readonly clock: Clock
   readonly run: Run
   readonly leaseMs: Millis
+  /** If not, the seats take closed connections for an exit after a default lease (council/attendance.ts). */
+  readonly showsExit: boolean
   readonly onLost: (reason: Error) => void
   readonly onEnd: (releasedRun?: string) => void
 }
@@ -57,6 +59,8 @@ export class Lease {
   #state: 'held' | 'lost' | 'departed' | 'ended' = 'held'
   #lifeline: Lifeline | undefined
   #abortedMs: Millis | undefined
+  /** Since when renewals have failed. */
+  #failingMs: Millis | undefined
   #loss: Error | undefined
   #signal: AbortSignal | undefined
   #ttl: { readonly endMs: Millis; readonly onOver: () => Error; readonly alarm: Alarm } | undefined
@@ -212,7 +216,13 @@ export class Lease {
     this.#renewAfter(startMs, RENEW_SHARE)
     const verdict = await run.renew(leaseMs)
     if (!this.#checkTime()) return
+    this.#failingMs = verdict.kind === 'won' ? undefined : (this.#failingMs ?? startMs)
+    const isCutOff = clock.now() >= (this.#failingMs ?? clock.now()) + LEASE_MS / 2
     if (verdict.kind === 'won') this.#extend(startMs, leaseMs, wallOffsetMs)
+    else if (isCutOff && !this.#parts.showsExit && leaseMs > LEASE_MS)
+      this.lose(
+        'its renewals have failed for 15 s, and the members may take this process for ended; check the network',
+      )
     else if (verdict.kind === 'lost') this.lose(`${verdict.to?.holder} has taken the key too`)
     else if (verdict.kind === 'barred') this.lose(BARRED)
     else this.#renewAfter(clock.now(), verdict.kind === 'again' ? 0 : RETRY_SHARE)

@@ -71,6 +71,8 @@ export interface LeasesParts {
   readonly tokens: Tokens
   readonly voter: Voter
   readonly allowsSplit: boolean
+  /** Whether the members can prove the exit of one that accepts connections. */
+  readonly showsExits: boolean
 }
 
 export class Leases implements AttemptParts {
@@ -91,6 +93,7 @@ export class Leases implements AttemptParts {
   readonly voter: Voter
   lostCount = 0
   readonly #allowsSplit: boolean
+  readonly #showsExits: boolean
   readonly #lockPauses: WaitGroup
   readonly #votes: VoteQueue
   /** The calls that wait for the first term that this node learns. */
@@ -99,7 +102,9 @@ export class Leases implements AttemptParts {
   #waitingCalls = 0
   #readyUntilMs = 0
 
-  constructor({ host, council, faults, limits, runs, tokens, voter, allowsSplit }: LeasesParts) {
+  constructor(parts: LeasesParts) {
+    const { host, council, faults, limits, runs, tokens, voter, allowsSplit } = parts
+    this.#showsExits = parts.showsExits
     this.host = host
     this.council = council
     this.faults = faults
@@ -116,7 +121,7 @@ export class Leases implements AttemptParts {
       voter.answer(requests, host.selfName),
     )
     this.reports = new Reports(this)
-    this.stalls = new Stalls(host)
+    this.stalls = new Stalls(host, council)
     this.held = new HeldLeases(host.clock, this.budget)
     council.onChange(() => this.#followCouncil())
   }
@@ -366,6 +371,7 @@ export class Leases implements AttemptParts {
       run,
       clock,
       leaseMs: call.leaseMs ?? LEASE_MS,
+      showsExit: this.#showsExits && !this.host.roster.leaves.has(this.host.selfName),
       onLost: ({ message }) => {
         this.lostCount++
         this.faults.count('lease', titleOf(call))

@@ -5,6 +5,7 @@ import type { Millis } from '../../../../core/index.ts'
 import { warnEachMinute } from '../../../base/warning-limit.ts'
 import { jobNameOf, type Stall } from '../../../reports/activity/jobs.ts'
 import { NAMES_MAX } from '../../../reports/activity/rows.ts'
+import type { Council } from '../../council/council.ts'
 import { ExpiringRows } from '../../hand-over/expiring-rows.ts'
 import type { TableHost } from '../../hand-over/table.ts'
 import type { Outcome } from './attempt.ts'
@@ -17,6 +18,8 @@ const KEPT_MS = 86_400_000
 interface StallRow {
   readonly stall: Stall
   readonly untilMs: Millis
+  /** The council had an obstacle. */
+  readonly hadCause: boolean
   /** The cluster as it was then. */
   readonly living: number
   readonly size: number
@@ -24,9 +27,11 @@ interface StallRow {
 
 export class Stalls {
   readonly #host: TableHost
+  readonly #council: Pick<Council, 'cause'>
   readonly #rows = new ExpiringRows<StallRow>(NAMES_MAX)
 
-  constructor(host: TableHost) {
+  constructor(host: TableHost, council: Pick<Council, 'cause'>) {
+    this.#council = council
     this.#host = host
   }
 
@@ -42,7 +47,8 @@ export class Stalls {
     const lasts = ({ living, size, stall }: StallRow) =>
       roster.size >= size && (roster.names.size <= living || roster.names.size < stall.needed)
     const rows = this.#rows.keys(nowMs).flatMap((name) => this.#rows.get(name, nowMs) ?? [])
-    return rows.filter(lasts).map(({ stall }) => stall)
+    const hasCause = this.#council.cause !== undefined
+    return rows.filter((row) => lasts(row) && (hasCause || !row.hadCause)).map(({ stall }) => stall)
   }
 
   #add(call: Call, { reached, needed, why }: NoQuorum): void {
@@ -56,6 +62,10 @@ export class Stalls {
     // The council reports its own obstacles for as long as they last.
     const lacksMembers = typeof call.quorum === 'number' && living < call.quorum
     const untilMs = nowMs + (lacksMembers ? KEPT_MS : MINUTE_MS)
-    this.#rows.setEvicting(name, { stall, untilMs, living, size: roster.size }, nowMs)
+    this.#rows.setEvicting(
+      name,
+      { stall, untilMs, living, size: roster.size, hadCause: why !== undefined && !lacksMembers },
+      nowMs,
+    )
   }
 }

@@ -43,6 +43,8 @@ export interface ClaimsParts {
   readonly budget?: Budget
   /** Whether the process of a run is known to have exited. */
   readonly hasExited: (holder: string, run: string) => boolean
+  /** No lease of this process lasts beyond this time. */
+  readonly latestMs?: (holder: string, run: string) => Millis
 }
 
 /** Replaces the address when a run has outlasted `leave()`. News of its holder's name concerns a successor then. */
@@ -184,10 +186,10 @@ export class Claims {
     return true
   }
 
-  #kept(
-    { key, run, holder, address, stage, token, hasFailed, untilMs }: Claim,
-    votedIn: string,
-  ): Kept {
+  #kept(claim: Claim, votedIn: string): Kept {
+    const { key, run, holder, address, stage, token, hasFailed } = claim
+    const latestMs = stage === 'done' ? undefined : this.#parts.latestMs?.(holder, run)
+    const untilMs = Math.min(claim.untilMs, latestMs ?? claim.untilMs)
     return {
       key,
       run,

@@ -92,6 +92,7 @@ export class Voter {
   /** Checks the runs of a member that has left, or may be another process now. */
   memberChanged(name: string, hasRestarted: boolean): void {
     const { roster, selfName } = this.#parts.host
+    if (roster.view(name)?.status === 'dead') this.#shortenRunsOf(name)
     this.lines.memberChanged(name)
     if (roster.isGone(name) || hasRestarted) this.#deputy.memberGone(name)
     if (name !== selfName && (hasRestarted || roster.view(name)?.status === 'left'))
@@ -116,6 +117,13 @@ export class Voter {
     this.lines.close()
     this.#deputy.close()
     this.#blocking.close()
+  }
+
+  /** Keeping a claim again applies the latest end that the failure of its holder has set. */
+  #shortenRunsOf(name: string): void {
+    const { claims, host } = this.#parts
+    for (const claim of claims.open(host.clock.now()))
+      if (claim.holder === name) claims.keep(claim, host.clock.now())
   }
 
   #followTerm(): void {
