@@ -88,7 +88,10 @@ describe('no finished job repeats, and no singleton runs twice,', () => {
         isMoved: random.chance(0.3),
         blockMs: random.chance(0.5) ? 0 : random.below(5000),
       }
-      expect(await play(restart, random), JSON.stringify({ seed, ...restart })).toEqual(SAFE)
+      // With fixed seeds, seats that vanish from their addresses may be cut off. The others then wait for an operator.
+      const mayWait = restart.isMoved && end.startsWith('lost')
+      const expected = mayWait ? { ...SAFE, pollers: expect.toBeOneOf([0, 1]) } : SAFE
+      expect(await play(restart, random), JSON.stringify({ seed, ...restart })).toEqual(expected)
     }
   })
 })

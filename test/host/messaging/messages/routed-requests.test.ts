@@ -24,12 +24,15 @@ async function start(nodes: number, servers: readonly string[]) {
 
 test('requests spread evenly over the members with the handler, and reach no other', async () => {
   await using cluster = await start(20, ['n2', 'n3', 'n4'])
+  await cluster.run(10_000)
+  const received = () =>
+    cluster.nodes.slice(4).map((node) => node.metrics().link_messages_received_total)
+  const before = received()
   const froms = await cluster.askAll(() => ({}))
   expect(['n2', 'n3', 'n4'].map((name) => froms.filter((from) => from === name).length)).toEqual([
     20, 20, 20,
   ])
-  const received = cluster.nodes.slice(4).map((node) => node.metrics().link_messages_received_total)
-  expect(new Set(received)).toEqual(new Set([0]))
+  expect(received()).toEqual(before)
 })
 
 test('a key goes to the owner that every member computes, and tags narrow the choice', async () => {

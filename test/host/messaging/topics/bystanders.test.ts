@@ -7,9 +7,11 @@ test('a subscriber sends nothing to members that never publish, and changes no m
   await using cluster = await start({ nodes: 3 })
   const updates: unknown[] = []
   cluster.node('n1').on('member-update', (event) => updates.push(event))
+  await cluster.run(1000)
+  const before = cluster.metric('n2', 'link_messages_sent_total')
   await cluster.listen('n2', 'a', 'b')
   await cluster.run(2000)
-  expect([cluster.metric('n2', 'link_messages_sent_total'), updates]).toEqual([0, []])
+  expect([cluster.metric('n2', 'link_messages_sent_total'), updates]).toEqual([before, []])
 })
 
 test('a publish does not wait for a member that stands still after its join', async () => {

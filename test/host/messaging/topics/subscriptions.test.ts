@@ -28,12 +28,14 @@ test('a process that restarted unnoticed receives a topic that its predecessor d
 test('publishing to topics without subscribers sends nothing', async () => {
   await using cluster = await simCluster({ nodes: 2 })
   const node = cluster.node('n1')
+  await cluster.run(1000)
+  const before = node.metrics().link_messages_sent_total ?? 0
   await publish(cluster, 'first')
   await cluster.complete(
     Promise.all(Array.from({ length: 1000 }, (_, i) => node.topic(`t${i}`).publish(''))),
   )
   // The one message asks for the list of subscriptions.
-  expect(node.metrics().link_messages_sent_total).toBe(1)
+  expect(node.metrics().link_messages_sent_total).toBe(before + 1)
 })
 
 test('a new publisher learns more subscriptions than fit into one update', async () => {

@@ -61,11 +61,12 @@ describe('along the tree', () => {
     await using cluster = await subscribed({ nodes: 14, options })
     const events: unknown[] = []
     cluster.node('n2').on('user', (event) => events.push(event))
+    const before = cluster.metric('n1', 'link_messages_sent_total')
     await cluster.publish('one')
     await cluster.run(20)
     expect([cluster.sequences(), events]).toEqual([['one'], []])
     expect(cluster.metric('n1', 'user_copies_sent_total')).toBe(10)
-    expect(cluster.metric('n1', 'link_messages_sent_total')).toBe(0)
+    expect(cluster.metric('n1', 'link_messages_sent_total')).toBe(before)
   })
 
   test('messages of all sizes keep their order under loss, also between those with receipts', async () => {

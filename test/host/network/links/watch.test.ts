@@ -147,6 +147,8 @@ test.each([
   'with %o, a firewall that rejects everything for a second causes %i failures',
   async (options, count) => {
     await using cluster = await watching({ nodes: 5, options })
+    // The links over which the council was founded close after a minute.
+    await cluster.run(70_000)
     expect(total(cluster, 'links_open') > 0).toBe(count > 0)
     cluster.block('udp', ['n2'])
     cluster.disconnect('n2', 'refused')
@@ -195,7 +197,7 @@ test('keys and leases of a killed member are free with the verdict', async () =>
 
 test.each([
   [undefined, 0, 400],
-  ['majority', 20_000, 32_000],
+  ['majority', 0, 400],
 ] as const)(
   'a singleton with quorum %s moves %i to %i ms after a kill',
   async (quorum, minMs, withinMs) => {
