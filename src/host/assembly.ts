@@ -128,6 +128,7 @@ function addNetwork(parts: ReturnType<typeof addJoining>) {
     commands.tell({ kind: 'link-lost', name })
     search.connectionLost(name)
   })
+  tunnels.forgotten.on((name) => links.reopen(name))
   // From here on, all traffic passes the tunnels.
   return { ...parts, transport: tunnels, tunnels, links }
 }

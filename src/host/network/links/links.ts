@@ -232,6 +232,11 @@ export class Links {
     return this.#linkTo(name).session
   }
 
+  /** Replaces the lost connection of an idle link, so that the member does not write into the old one. */
+  reopen(name: string): void {
+    this.#linkByName.get(name)?.open(0)
+  }
+
   /** Handles an input of the transport if it belongs to a link; false if it does not. */
   take(input: TransportInput): boolean {
     if (input.kind === 'packet' || input.kind === 'sendFailed') return false

@@ -7,6 +7,7 @@ import type { Address, Config, Millis, Notice, Reads, StreamId } from '../../../
 import type { Logger } from '../../api/node-api.ts'
 import type { Commands } from '../../base/async/commands.ts'
 import type { Clock } from '../../base/clock.ts'
+import { Emitter } from '../../base/emitter.ts'
 import type { MemberChange } from '../../base/part.ts'
 import { payloadText } from '../../base/payload.ts'
 import type { Transport, TransportInput, TransportListener } from '../../base/transport.ts'
@@ -49,6 +50,8 @@ export class TunnelTransport implements Required<Omit<Transport, 'holdsPackets'>
   /** The address that is announced to other members. */
   advertised: string
   readonly backlog: Pick<Backlog, 'readingMs'>
+  /** A gateway has dropped this worker's connections to a member, which cannot know that. */
+  readonly forgotten = new Emitter<[name: string]>()
   readonly #parts: TunnelTransportParts
   readonly #peers: TunnelPeers
   readonly #pool: TunnelPool
@@ -108,8 +111,11 @@ export class TunnelTransport implements Required<Omit<Transport, 'holdsPackets'>
     this.#outbound = new OutboundMode({
       ...shared,
       pool,
-      onForgotten: (address, beforeMs) =>
-        this.#resetDirect((_, { to, sinceMs }) => to.equals(address) && sinceMs < beforeMs),
+      onForgotten: (address, beforeMs) => {
+        this.#resetDirect((_, { to, sinceMs }) => to.equals(address) && sinceMs < beforeMs)
+        const member = this.#peers.at(address)
+        if (member !== undefined) this.forgotten.emit(member.name)
+      },
     })
     this.#reachability = new Reachability({
       ...shared,
