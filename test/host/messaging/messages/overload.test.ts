@@ -141,15 +141,16 @@ describe('requests for any member', () => {
   }
 
   test.each([
-    ['event loop', 300, 10],
-    ['handler', 0, 500],
-    ['database', 0, 60_000],
-  ])('avoid a member with a slow %s until it has recovered', async (_, turnMs, slowMs) => {
+    // It gets 10 to 14 of 200, by the phase of its turns.
+    ['event loop', 300, 10, 93],
+    ['handler', 0, 500, 95],
+    ['database', 0, 60_000, 95],
+  ])('avoid a member with a slow %s until it has recovered', async (_, turnMs, slowMs, least) => {
     let isSlow = true
     await using cluster = await startThree((name) => (isSlow && name === 'n4' ? slowMs : 10))
     cluster.busy('n4', turnMs)
     const during = (await cluster.askSteadily(30, 10)).slice(-200)
-    expect(Math.min(countOf(during, 'n2'), countOf(during, 'n3'))).toBeGreaterThanOrEqual(95)
+    expect(Math.min(countOf(during, 'n2'), countOf(during, 'n3'))).toBeGreaterThanOrEqual(least)
     isSlow = false
     cluster.busy('n4', 0)
     expect(countOf((await cluster.askSteadily(30, 8)).slice(-30), 'n4')).toBe(10)

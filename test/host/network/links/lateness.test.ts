@@ -2,6 +2,7 @@
 
 import { expect, onTestFinished, test } from 'vitest'
 import { tablesOf } from '../../../../src/host/coordination/hand-over/tables.ts'
+import type { Paths } from '../../../../src/host/network/links/paths.ts'
 import { simCluster } from '../../../../src/testing/index.ts'
 
 async function rig(delayMs = 1) {
@@ -11,8 +12,11 @@ async function rig(delayMs = 1) {
   cluster.node('n2').onRequest('hearsay:echo', () => '')
   cluster.node('n2').onRequest('hearsay:wait', () => new Promise(() => {}))
   const ask = (name = 'hearsay:echo') => node.request('n2', name).catch(() => {})
+  const paths = tablesOf(node).host.paths as Paths
+  // Only the samples of this test count, and not those from the founding of the council.
+  await cluster.run(3000)
+  paths.lateness.roundTrips.forget('n2')
   for (let i = 0; i < 10; i++) await cluster.complete(ask())
-  const { paths } = tablesOf(node).host
   const lateAtMs: number[] = []
   const cancel = paths.whenLate('n2', () => lateAtMs.push(cluster.nowMs))
   return { cluster, paths, ask, lateAtMs, cancel }
@@ -24,13 +28,13 @@ test.each([1, 50])(
     const { cluster, paths, ask, lateAtMs } = await rig(delayMs)
     const startMs = cluster.nowMs
     cluster.freeze('n2', 300)
-    void ask()
+    const answer = ask()
     await cluster.run(290)
     expect(lateAtMs).toEqual([expect.closeTo(startMs + paths.lateAfterMs('n2'), 1)])
     expect(paths.lateAfterMs('n2')).toBeGreaterThan(10 + 2 * delayMs)
     expect(paths.lateAfterMs('n2')).toBeLessThan(10 + 5 * delayMs)
     expect([paths.isLate('n2'), paths.isLate('n3')]).toEqual([true, false])
-    await cluster.run(100)
+    await cluster.complete(answer)
     expect(paths.isLate('n2')).toBe(false)
   },
 )
