@@ -58,6 +58,23 @@ test('beside a busy waiter whose calls time out, nine in ten calls of the others
   expect(timedOut.filter((name) => name !== 'n2').length).toBeLessThan(40)
 })
 
+test('the deputy gives a turn sooner while the root is late', async () => {
+  await using cluster = await settled({ nodes: 3, options: { logger: false } })
+  // Some of these keys have their root at n2.
+  const keys = [...'abcdefghijkl']
+  cluster.freeze('n2', 900)
+  await cluster.complete(cluster.node('n3').lock('shows that n2 is late', () => {}))
+  const held = await cluster.complete(
+    Promise.all(keys.map((key) => cluster.node('n1').acquire(key))),
+  )
+  const granted = keys.map((key) => cluster.node('n3').lock(key, () => cluster.nowMs))
+  await cluster.run(200)
+  const releasedMs = cluster.nowMs
+  for (const { release } of held) void release()
+  const lastMs = Math.max(...(await cluster.complete(Promise.all(granted))))
+  expect(lastMs - releasedMs).toBeLessThan(20)
+})
+
 test.for([
   ['keep up', 1, 2000, 20],
   ['have a backlog', 8, 5000, 20],

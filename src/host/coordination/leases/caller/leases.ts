@@ -269,7 +269,9 @@ export class Leases implements AttemptParts {
     const { ownTurnMs } = this.voter.lines
     const [root, deputy, third] = this.council.seatsFor(wait.call.key)
     if (!root || !deputy || !third || paths.isDoubted(deputy)) return
-    const firstMs = Math.max(2 * paths.lateAfterMs(root), ownTurnMs)
+    // The root hears of the release, and then gives the turn. One that is late already will hardly do so in time.
+    const steps = paths.isLate(root) ? 1 : 2
+    const firstMs = Math.max(steps * paths.lateAfterMs(root), ownTurnMs)
     const awaits = {
       key: wait.call.key,
       patienceMs: backOffMs(lostTurns, firstMs, LEASE_MS),
