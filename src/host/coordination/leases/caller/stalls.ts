@@ -58,7 +58,9 @@ export class Stalls {
     const stall = { name, reached, needed }
     const living = roster.names.size
     const fields = { job: name, why: noQuorumText({ reached, needed, why }) }
-    warnEachMinute(this.#host, fields, 'a job lacks its quorum, and does not run', name)
+    const [what, effect] =
+      call.kind === 'lock' ? ['lock', 'is not granted'] : ['job', 'does not run']
+    warnEachMinute(this.#host, fields, `a ${what} lacks its quorum, and ${effect}`, name)
     // The council reports its own obstacles for as long as they last.
     const lacksMembers = typeof call.quorum === 'number' && living < call.quorum
     const untilMs = nowMs + (lacksMembers ? KEPT_MS : MINUTE_MS)
