@@ -151,7 +151,7 @@ export class Machine {
       bind: '127.0.0.1:0',
       advertise: undefined,
       join: this.#nodes.map(({ bound }) => bound),
-      state: state && { ...state, dataDir: join(this.#folder, state.dataDir) },
+      state: state?.dataDir ? { ...state, dataDir: join(this.#folder, state.dataDir) } : state,
     })
     this.#nodes.push(node)
     return node
