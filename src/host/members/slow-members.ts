@@ -138,7 +138,8 @@ export class SlowMembers implements Part {
     const { links, logger } = this.#parts
     if (blockMs > 0) links.paths.lateness.roundTrips.keep(member)
     // If the member has opened the link, only a dial shows the round trip without its blocks.
-    if (blockMs > 0 && row.blockMs === 0) links.paths.check(member)
+    // Among many slow ones, dials add to the load.
+    if (blockMs > 0 && this.list().length === 0) links.paths.check(member)
     if (blockMs > 0 && row.blockMs === 0)
       logger.warn(
         { member, blockMs },

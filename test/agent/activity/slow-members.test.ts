@@ -67,3 +67,21 @@ test.each<[string, number, (cluster: SimCluster) => void]>([
   await cluster.run(60_000)
   expect(lines).not.toContainEqual(expect.objectContaining({ member: 'n3' }))
 })
+
+test('members that are all slow dial one another at most twice each', async () => {
+  await using cluster = await simCluster({ nodes: 8, options: { logger: false } })
+  const { nodes } = cluster
+  const askAll = () => cluster.complete(Promise.all(nodes.map((node) => node.query('price'))))
+  const dials = () =>
+    nodes.reduce((sum, node) => sum + (node.metrics().streams_dialled_total ?? Number.NaN), 0)
+  for (const node of nodes) node.onRequest('price', () => 1)
+  await askAll()
+  for (const { name } of nodes) {
+    cluster.busy(name, 140)
+    await cluster.run(17)
+  }
+  const before = dials()
+  for (let round = 0; round < 80; round++) await askAll()
+  expect(cluster.node('n1').metrics().slow_members).toBeGreaterThan(2)
+  expect(dials() - before).toBeLessThanOrEqual(2 * nodes.length)
+})
