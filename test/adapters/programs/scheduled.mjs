@@ -17,10 +17,11 @@ const [, , file] = process.argv
 const node = await joinedNode()
 const note = (key) => appendFileSync(file, `${node.name} ${key}\n`)
 
-/** The node, which notes what runs here. */
-const noting = {
+// The node notes what runs here.
+const { claim, once } = node
+Object.assign(node, {
   claim: async (key, options) => {
-    const isOurs = await node.claim(key, options)
+    const isOurs = await claim(key, options)
     if (isOurs) note(key)
     return isOurs
   },
@@ -30,17 +31,17 @@ const noting = {
       if (!options.wait) note(key)
       return job(run)
     }
-    return node.once(key, start, options)
+    return once(key, start, options)
   },
-}
+})
 const work = () => {}
 
-nodeCron.setRunCoordinator(runCoordinator(noting))
+nodeCron.setRunCoordinator(runCoordinator(node))
 nodeCron.schedule(EACH_SECOND, work, { name: 'job', distributed: true })
 
-new Cron(EACH_SECOND, runOnce(noting, 'croner', work))
+new Cron(EACH_SECOND, runOnce(node, 'croner', work))
 
-new CronJob(EACH_SECOND, runOnce(noting, 'cron', work)).start()
+new CronJob(EACH_SECOND, runOnce(node, 'cron', work)).start()
 
 class Jobs {
   work() {}
@@ -50,6 +51,6 @@ CronMethod(EACH_SECOND, { name: 'nest' })(Jobs.prototype, 'work', method)
 class App {}
 Module({ imports: [ScheduleModule.forRoot()], providers: [Jobs] })(App)
 const app = await NestFactory.createApplicationContext(App, { logger: false })
-runCronJobsOnce(noting, app.get(SchedulerRegistry))
+runCronJobsOnce(node, app.get(SchedulerRegistry))
 
 listen(serve({}))
