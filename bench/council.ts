@@ -71,7 +71,8 @@ async function countWins(cluster: SimCluster, calls: readonly Promise<boolean>[]
 async function askAll(cluster: SimCluster): Promise<void> {
   const all = (call: (node: Node) => Promise<boolean>) =>
     countWins(cluster, cluster.nodes.map(call))
-  const job = (key: string) => () => all(async (node) => (await node.once(key, () => {})).ran)
+  const job = (key: string) => () =>
+    all(async (node) => (await node.once(key, () => {}, { ttlMs: 3_600_000 })).ran)
   await phase(cluster, 'first job', 1, job('report 1'))
   await phase(cluster, 'next job', 1, job('report 2'))
   let holders = 0

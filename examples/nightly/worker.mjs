@@ -20,7 +20,7 @@ function schedule() {
 
 async function run(time) {
   // The key has the time, so that all processes mean the same run.
-  const { ran, by } = await node.once(`report ${time}`, writeReport)
+  const { ran, by } = await node.once(`report ${time}`, writeReport, { ttlMs: 86_400_000 })
   console.log(ran ? `${node.name}: wrote the report of ${time}` : `${node.name}: left it to ${by}`)
 }
 

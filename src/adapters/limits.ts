@@ -3,15 +3,15 @@
 
 import type { Node } from '../host/api/node-api.ts'
 import { ofNode } from '../host/base/copies.ts'
+import { checkNames } from '../host/base/option-names.ts'
 import { checkText } from '../host/base/texts.ts'
 import { type WhenLateOptions, wantsEstimates } from './limits/estimates.ts'
 import { type FastifyLimitOptions, FastifyLimitStore } from './limits/fastify-store.ts'
 import { NestThrottlerStorage } from './limits/nest-storage.ts'
 import { SharedCounts } from './limits/shared-counts.ts'
 import { WindowStore, type WindowStoreOptions } from './limits/window-store.ts'
-import { warnOfArguments } from './setup.ts'
 import { checkAppVersion } from './versions.ts'
-import { warn, warnOfUnused } from './warn.ts'
+import { warn } from './warn.ts'
 
 export type { WhenLateOptions } from './limits/estimates.ts'
 export type { FastifyLimitOptions, FastifyLimitStore } from './limits/fastify-store.ts'
@@ -24,10 +24,10 @@ export type { WindowHits, WindowStore, WindowStoreOptions } from './limits/windo
  * app.use(rateLimit({ limit: 100, store: expressStore(node, 'api', { whenLate: 'estimate' }) }))
  */
 export function expressStore(node: Node, name: string, options?: WindowStoreOptions): WindowStore {
-  const { resetExpiryOnChange, whenLate, ...unused } = options ?? {}
+  const { resetExpiryOnChange, whenLate } = options ?? {}
   checkAppVersion('express-rate-limit')
-  warnOfUnused('expressStore', unused)
-  warnOfArguments('expressStore', () => checkText('name', name))
+  checkNames('expressStore', options)
+  checkText('name', name)
   return new WindowStore(node, name, { resetExpiryOnChange, whenLate })
 }
 
@@ -37,10 +37,10 @@ export function expressStore(node: Node, name: string, options?: WindowStoreOpti
  * app.use(rateLimiter({ limit: 100, keyGenerator, store: honoStore(node, 'api', { whenLate: 'estimate' }) }))
  */
 export function honoStore(node: Node, name: string, options?: WindowStoreOptions): WindowStore {
-  const { resetExpiryOnChange, whenLate, ...unused } = options ?? {}
+  const { resetExpiryOnChange, whenLate } = options ?? {}
   checkAppVersion('hono-rate-limiter')
-  warnOfUnused('honoStore', unused)
-  warnOfArguments('honoStore', () => checkText('name', name))
+  checkNames('honoStore', options)
+  checkText('name', name)
   return new WindowStore(node, name, { resetExpiryOnChange, whenLate })
 }
 
@@ -55,10 +55,10 @@ export function fastifyStore(
 ): new (
   options: FastifyLimitOptions,
 ) => FastifyLimitStore {
-  const { nameSpace, whenLate, ...unused } = storeOptions
+  const { nameSpace, whenLate } = storeOptions
   const mayEstimate = wantsEstimates(whenLate)
   checkAppVersion('@fastify/rate-limit')
-  warnOfUnused('fastifyStore', unused)
+  checkNames('fastifyStore', storeOptions)
   const counts = SharedCounts.of(node)
   return class extends FastifyLimitStore {
     constructor(options: FastifyLimitOptions) {
@@ -84,7 +84,7 @@ function noteUnnamedStore(node: Node): void {
  * ThrottlerModule.forRoot({ throttlers: [{ ttl: 60_000, limit: 100 }], storage: nestStorage(node, { whenLate: 'estimate' }) })
  */
 export function nestStorage(node: Node, options?: WhenLateOptions | number): NestThrottlerStorage {
-  const { whenLate, ...unused }: WhenLateOptions = Object(options)
-  warnOfUnused('nestStorage', unused)
+  const { whenLate }: WhenLateOptions = Object(options)
+  checkNames('nestStorage', options)
   return new NestThrottlerStorage(node, wantsEstimates(whenLate))
 }

@@ -3,10 +3,10 @@
 import type { EventEmitter } from 'node:events'
 import type { MQEmitter } from 'mqemitter'
 import type { Node } from '../host/api/node-api.ts'
+import { checkNames } from '../host/base/option-names.ts'
 import { checkNode } from '../host/base/texts.ts'
 import { HearsayEmitter } from './mqemitter/emitter.ts'
 import { checkVersion } from './versions.ts'
-import { warnOfUnused } from './warn.ts'
 
 /** The options of `mqemitter`, and a name. */
 export interface MqEmitterOptions {
@@ -30,9 +30,8 @@ export function mqEmitter(
   options: MqEmitterOptions = {},
 ): MQEmitter & { readonly state: EventEmitter } {
   const { name = 'default', ...others } = options
-  const { concurrency, matchEmptyLevels, separator, wildcardOne, wildcardSome, ...unused } = others
   checkVersion('mqemitter')
   checkNode(node, 'topic')
-  warnOfUnused('mqEmitter', unused)
+  checkNames('mqEmitter', options)
   return new HearsayEmitter(node, name, others)
 }

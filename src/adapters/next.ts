@@ -2,15 +2,14 @@
 
 import type { Node } from '../host/api/node-api.ts'
 import { checkFunction, checkNumber } from '../host/base/arguments.ts'
+import { checkNames } from '../host/base/option-names.ts'
 import { realClock } from '../host/index.ts'
 import { BuiltInCache, offerAsDefault, readBuildId } from './next/built-in-cache.ts'
 import { type NextCacheHandler, valueHandler } from './next/handler.ts'
 import { pageHandler } from './next/page-handler.ts'
 import { Revalidations } from './next/revalidations.ts'
 import { leaveOnSignals } from './next/shutdown.ts'
-import { warnOfArguments } from './setup.ts'
 import { checkVersion } from './versions.ts'
-import { warnOfUnused } from './warn.ts'
 
 export type { CacheEntry } from './next/cached-values.ts'
 export type { NextCacheHandler } from './next/handler.ts'
@@ -37,12 +36,10 @@ export function nextCacheHandler(
   start: () => Promise<Node>,
   options: NextCacheOptions = {},
 ): NextCacheHandler {
-  const { bytesMax = 50 * 1_048_576, ...unused } = options
-  warnOfUnused('nextCacheHandler', unused)
-  warnOfArguments('nextCacheHandler', () => {
-    checkFunction('start', start)
-    checkNumber('bytesMax', bytesMax, { fits: (bytes) => bytes >= 0, expected: '0 or more bytes' })
-  })
+  const { bytesMax = 50 * 1_048_576 } = options
+  checkNames('nextCacheHandler', options)
+  checkFunction('start', start)
+  checkNumber('bytesMax', bytesMax, { fits: (bytes) => bytes >= 0, expected: '0 or more bytes' })
   shared[SERVER] ??= startServer(start)
   const { revalidations, builtIn } = shared[SERVER]
   const pages = pageHandler(revalidations, builtIn)

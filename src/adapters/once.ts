@@ -6,12 +6,11 @@ import type { Node } from '../host/api/node-api.ts'
 import type { Waiting } from '../host/api/waiting-api.ts'
 import { checkCount, checkFunction, checkText, readFlag } from '../host/base/arguments.ts'
 import { ofProcess } from '../host/base/copies.ts'
-import { warnOfNames } from '../host/base/option-names.ts'
+import { checkNames } from '../host/base/option-names.ts'
 import { checkNode } from '../host/base/texts.ts'
 import { checkLease } from '../host/coordination/checks.ts'
 import { openRunsOf } from '../host/coordination/schedules/open-runs.ts'
 import { checkTask } from './once/coordinated-tasks.ts'
-import { loggerOf } from './once/job-node.ts'
 import { type Start, storedName } from './once/job-run.ts'
 import { fireWatched, watchLogger } from './once/nest-errors.ts'
 import { checkJobName } from './once/nest-names.ts'
@@ -19,9 +18,8 @@ import type { CronJobsOptions, ScheduledRun, ScheduleOptions } from './once/opti
 import { grantPermit, takePermit } from './once/permits.ts'
 import { ScheduledJob } from './once/scheduled-job.ts'
 import { type CronJob, checkCronVersion } from './once/schedules.ts'
-import { warnOfArguments } from './setup.ts'
 import { checkAppVersion } from './versions.ts'
-import { warn, warnOfUnused } from './warn.ts'
+import { warn } from './warn.ts'
 
 export type { JobHistory, JobRun } from '../host/api/history-api.ts'
 export type { CronJobsOptions, ScheduledRun, ScheduleOptions } from './once/options.ts'
@@ -62,13 +60,11 @@ export function runCoordinator(
   node: Node,
   options: Pick<ScheduleOptions, 'quorum'> = {},
 ): RunCoordinator {
-  const { quorum, ...unused } = options
+  const { quorum } = options
   checkAppVersion('node-cron')
-  warnOfUnused('runCoordinator', unused)
-  warnOfArguments('runCoordinator', () => {
-    checkNode(node, 'claim')
-    checkCount('quorum', quorum)
-  })
+  checkNames('runCoordinator', options)
+  checkNode(node, 'claim')
+  checkCount('quorum', quorum)
   return {
     shouldRun: (key, ttlMs) => {
       checkTask(key)
@@ -98,16 +94,13 @@ export function runOnce<This, Args extends unknown[], WithSignal extends boolean
 ): [WithSignal] extends [true]
   ? (...fromScheduler: unknown[]) => Promise<void>
   : (this: This, ...args: Args) => Promise<void> {
-  warnOfArguments('runOnce', () => {
-    checkText('name', name)
-    checkFunction('job', job)
-    checkSchedule(node, options)
-  })
+  checkText('name', name)
+  checkFunction('job', job)
+  checkSchedule('runOnce', node, options)
   const call = (run: ScheduledRun, self: unknown, args: readonly unknown[]) =>
     Reflect.apply(job, self, options.withSignal ? [run] : args)
   // A repeat without a tick passes `{ date }`. A job like `(days = 7) => …` has length 0, and so keeps its default.
   const start: Start = (run) => call(run, undefined, job.length > 0 ? [{ date: run.date }] : [])
-  warnOfNames('runOnce', options, loggerOf(node))
   const scheduled = new ScheduledJob(node, name, options, { start })
   return async function (this: unknown, ...args: unknown[]) {
     // If `runCronJobsOnce` wraps this function under the same name, it has the key already (permits.ts).
@@ -137,10 +130,8 @@ export function runCronJobsOnce(
 ): void {
   checkAppVersion('@nestjs/schedule')
   checkFunction('registry.getCronJobs', registry?.getCronJobs)
-  warnOfArguments('runCronJobsOnce', () => {
-    checkSchedule(node, options)
-    readFlag('requireNames', options)
-  })
+  checkSchedule('runCronJobsOnce', node, options)
+  readFlag('requireNames', options)
   const jobs = [...registry.getCronJobs()]
   for (const [name, job] of jobs) checkJobName(node, name, job, options.requireNames ?? true)
   watchLogger(registry)
@@ -162,7 +153,6 @@ export function runCronJobsOnce(
       return fired
     }
     const isActive = () => job.isActive ?? job.running ?? true
-    warnOfNames('runCronJobsOnce', options, loggerOf(node))
     const scheduled = new ScheduledJob(node, name, options, { start, isActive })
     job.fireOnTick = () => scheduled.run([job], start)
     extendStop(job, scheduled)
@@ -198,8 +188,13 @@ export async function jobHistory(
   return await openRunsOf(node).histories.read(storedName(name), options)
 }
 
-function checkSchedule(node: Node, options: ScheduleOptions): void {
+function checkSchedule(
+  call: 'runOnce' | 'runCronJobsOnce',
+  node: Node,
+  options: ScheduleOptions,
+): void {
   checkNode(node, 'once')
+  checkNames(call, options)
   checkCount('quorum', options.quorum)
   checkLease(options)
   if (options.onSkip) checkFunction('onSkip', options.onSkip)

@@ -3,11 +3,10 @@
 import type { Adapter } from 'socket.io-adapter'
 import type { Node } from '../host/api/node-api.ts'
 import { checkMs } from '../host/base/arguments.ts'
+import { checkNames } from '../host/base/option-names.ts'
 import { checkNode } from '../host/base/texts.ts'
-import { warnOfArguments } from './setup.ts'
 import { HearsayAdapter } from './socketio/adapter.ts'
 import { checkVersion } from './versions.ts'
-import { warnOfUnused } from './warn.ts'
 
 /** The options of Socket.IO's Redis adapter that do not concern Redis. */
 export interface SocketIoOptions {
@@ -24,13 +23,11 @@ export interface SocketIoOptions {
  * const io = new Server(httpServer, { adapter: socketIoAdapter(node) })
  */
 export function socketIoAdapter(node: Node, options: SocketIoOptions = {}): typeof Adapter {
-  const { key, requestsTimeout, ...unused } = options
+  const { key, requestsTimeout } = options
   checkVersion('socket.io-adapter')
-  warnOfUnused('socketIoAdapter', unused)
-  warnOfArguments('socketIoAdapter', () => {
-    checkNode(node, 'topic')
-    if (requestsTimeout) checkMs('requestsTimeout', requestsTimeout)
-  })
+  checkNames('socketIoAdapter', options)
+  checkNode(node, 'topic')
+  if (requestsTimeout) checkMs('requestsTimeout', requestsTimeout)
   // Socket.IO calls it with `new`, once for each of its namespaces.
   return class extends HearsayAdapter {
     constructor(namespace: unknown) {

@@ -17,12 +17,6 @@ export function warn(problem: string, detail: unknown, subject = ''): boolean {
   return true
 }
 
-/** Warns of options that an adapter does not have, such as those for the connection to Redis. */
-export function warnOfUnused(adapter: string, unused: object): void {
-  const names = Object.keys(unused).join(', ')
-  if (names !== '') warn(`${adapter} ignores some options`, `${names}; remove them`, names)
-}
-
 /** Gives the error of a callback to the node's logger. An object that only wraps a node has none. */
 export function reportError(node: Node, subject: string, error: unknown): void {
   const report = partOf<(error: unknown, subject: string) => void>(node, REPORT_ERROR)

@@ -27,7 +27,7 @@ import { HANDLE, ITSELF, itselfOf, VALUES, type Values } from './base/copies.ts'
 import { IS_LEAVING } from './base/is-leaving.ts'
 import { trimList } from './base/lists.ts'
 import { namedError } from './base/named-error.ts'
-import { checkOptions, warnOfNames } from './base/option-names.ts'
+import { checkNames, checkOptions } from './base/option-names.ts'
 import { payloadBytes } from './base/payload.ts'
 import { isInternal, warnOfReserved } from './base/reserved-names.ts'
 import { plainConfig } from './config-view.ts'
@@ -208,7 +208,7 @@ class Hearsay implements Node {
     options: { readonly kinds?: readonly NodeEventKind[]; readonly signal?: AbortSignal } = {},
   ): AsyncIterableIterator<NodeEvent> => {
     checkEventOptions(options)
-    warnOfNames('events', options, this.#parts.logger)
+    checkNames('events', options)
     const kinds = options.kinds && trimList(options.kinds)
     if (kinds?.includes('owners-change')) this.#parts.coordination.ownership.begin()
     return this.#parts.hub.events({ kinds, signal: options.signal })
@@ -219,7 +219,7 @@ class Hearsay implements Node {
   readonly broadcast: Node['broadcast'] = async (name, payload, options = {}) => {
     checkName('name', name)
     const coalesce = readFlag('coalesce', options)
-    warnOfNames('broadcast', options, this.#parts.logger)
+    checkNames('broadcast', options)
     if (INTERNAL_EVENTS.includes(name)) warnOfReserved(this.#parts.logger, 'event', name, options)
     try {
       return await this.#parts.broadcasting.broadcast({
@@ -240,7 +240,7 @@ class Hearsay implements Node {
   readonly send: Node['send'] = async (name, payload, options = {}) => {
     checkName('name', name)
     const reliable = readFlag('reliable', options)
-    warnOfNames('node.send', options, this.#parts.logger)
+    checkNames('node.send', options)
     const bytes = copyBytes('payload', payload)
     const { commands, gate, links, messenger } = this.#parts
     await gate.pass<unknown>(bytes.length, {}, () => {
@@ -259,12 +259,12 @@ class Hearsay implements Node {
   }
 
   readonly #join: Node['join'] = async (seeds, waiting = {}) => {
-    checkOptions('join', waiting, this.#parts.logger)
+    checkOptions('join', waiting)
     return await joinOnce(this.#parts, readSeeds(seeds), waiting)
   }
 
   readonly #ready: Node['ready'] = async (options = {}) => {
-    checkOptions('node.ready', options, this.#parts.logger)
+    checkOptions('node.ready', options)
     checkAtLeast(options.atLeast)
     return await this.#parts.readiness.wait(options, 'ready')
   }
@@ -276,7 +276,7 @@ class Hearsay implements Node {
     const waiting = (
       typeof given === 'string' && /^SIG[A-Z\d]+$/.test(given) ? {} : given
     ) as LeaveOptions
-    checkOptions('leave', waiting, this.#parts.logger)
+    checkOptions('leave', waiting)
     const { signal, timeoutMs, onUnfinished } = waiting
     if (onUnfinished !== undefined) checkFunction('onUnfinished', onUnfinished)
     const leaving = this.#runtime.leave(timeoutMs).then((unfinished) => {

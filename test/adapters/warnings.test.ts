@@ -46,31 +46,11 @@ test.each([
   expect(warnings).toEqual(Array(count).fill(expect.stringContaining('{ nameSpace }')))
 })
 
-test('unused options and an id that was never issued are named', () => {
-  const warnings =
-    warningsOf(`import { expressStore, fastifyStore, honoStore } from 'hearsay/limits'
-    import { flexibleLimiter } from 'hearsay/limits/flexible'
-    import { graphqlPubSub } from 'hearsay/graphql'
-    import { nextCacheHandler } from 'hearsay/next'
-    import { runCoordinator } from 'hearsay/once'
-    expressStore(node, 'a', { prefix: 'a', resetExpiryOnChange: true })
-    honoStore(node, 'a', { client: {} })
-    fastifyStore(node, { redis: {} })
-    flexibleLimiter(node, { points: 1, duration: 1, insuranceLimiter: flexibleLimiter(node, { points: 1, duration: 1 }) })
-    runCoordinator(node, { noOverlap: true })
-    nextCacheHandler(async () => node, { keyPrefix: 'a' })
+test('an unsubscribe without an awaited id warns', () => {
+  const warnings = warningsOf(`import { graphqlPubSub } from 'hearsay/graphql'
     const pubsub = graphqlPubSub(node)
     pubsub.unsubscribe(pubsub.subscribe('a', () => {}))`)
-  const names = [
-    'prefix;',
-    'client',
-    'redis',
-    'insuranceLimiter',
-    'noOverlap',
-    'keyPrefix',
-    'await',
-  ]
-  expect(warnings).toEqual(names.map((name) => expect.stringContaining(name)))
+  expect(warnings).toEqual([expect.stringContaining('await')])
 })
 
 test('a name with terminal codes or a line break stays text', () => {

@@ -49,7 +49,9 @@ test.each([
       await cluster.complete(removeEverywhere(cluster.node(survivor), name))
     await cluster.run(5000)
     expect(await findingsOn(cluster, survivor)).toMatchObject([{ severity: 'ok' }])
-    expect(await cluster.complete(cluster.node(survivor).claim('report'))).toBe(true)
+    expect(await cluster.complete(cluster.node(survivor).claim('report', { ttlMs: 30_000 }))).toBe(
+      true,
+    )
   },
 )
 
@@ -70,7 +72,7 @@ test('a member that joined after the loss can remove a seat that its table never
   expect((await findingsOn(cluster, 'late'))[0]?.fix).toContain(`hearsay remove ${lost}`)
   await cluster.complete(removeEverywhere(late, lost))
   await cluster.run(5000)
-  expect(await cluster.complete(late.claim('report'))).toBe(true)
+  expect(await cluster.complete(late.claim('report', { ttlMs: 30_000 }))).toBe(true)
 })
 
 test('a lost seat whose name has returned at another address can be removed, and its successor stays', async () => {
@@ -85,7 +87,7 @@ test('a lost seat whose name has returned at another address can be removed, and
   expect((await findingsOn(cluster, survivor))[0]?.fix).toContain(`hearsay remove ${lost}`)
   await cluster.complete(removeEverywhere(cluster.node(survivor), lost))
   await cluster.run(5000)
-  expect(await cluster.complete(successor.claim('report'))).toBe(true)
+  expect(await cluster.complete(successor.claim('report', { ttlMs: 30_000 }))).toBe(true)
   await expect(cluster.complete(cluster.node(survivor).remove(lost))).rejects.toMatchObject({
     code: 'HEARSAY_MEMBER_ALIVE',
   })
@@ -126,7 +128,7 @@ test('after a name has settled a lost host, no finding of the council or of its 
   cluster.crash(lost)
   await cluster.run(20_000)
   await expect(
-    cluster.complete(cluster.node(survivor).claim('nightly', { timeoutMs: 9000 })),
+    cluster.complete(cluster.node(survivor).claim('nightly', { ttlMs: 30_000, timeoutMs: 9000 })),
   ).rejects.toThrow()
   await cluster.run(180_000)
   const findings = (await doctorOn(cluster, survivor)).filter((one) => !isHealthy([one]))

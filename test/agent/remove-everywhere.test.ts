@@ -21,7 +21,7 @@ test('the majority returns at every member after removals at one', async () => {
   const lost = ['n1', 'n2', 'n3', 'n4']
   for (const name of lost) cluster.crash(name)
   await cluster.run(60_000)
-  const claim = (at: string) => cluster.complete(cluster.node(at).claim(at))
+  const claim = (at: string) => cluster.complete(cluster.node(at).claim(at, { ttlMs: 30_000 }))
   await expect(claim('n6')).rejects.toMatchObject({ code: 'HEARSAY_NO_QUORUM' })
   for (const name of lost) {
     expect((await remove(cluster, 'n5', name)).removed).toEqual(['n5', 'n6'])

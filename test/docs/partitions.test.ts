@@ -17,7 +17,7 @@ async function clusterOf(nodes: number, options?: Partial<SimClusterOptions>): P
 async function outcomesOf(cluster: SimCluster, options = {}): Promise<string[]> {
   const calls = cluster.nodes.map((node) =>
     node
-      .once('report', () => {}, options)
+      .once('report', () => {}, { ttlMs: 3_600_000, ...options })
       .then(
         ({ ran }) => (ran ? 'ran' : 'left it'),
         ({ code }) => code,

@@ -28,8 +28,8 @@ type Meeting = (ofShop: string, ofBilling: string) => Promise<boolean>
 
 const MEETINGS: Record<string, Meeting> = {
   async 'a job'(ofShop, ofBilling) {
-    await shop.once(ofShop, () => {})
-    return !(await billing.once(ofBilling, () => {})).ran
+    await shop.once(ofShop, () => {}, { ttlMs: 3_600_000 })
+    return !(await billing.once(ofBilling, () => {}, { ttlMs: 3_600_000 })).ran
   },
   async 'a limit of Express'(ofShop, ofBilling) {
     const [one, other] = [expressStore(shop, ofShop), expressStore(billing, ofBilling)]

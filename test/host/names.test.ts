@@ -59,12 +59,16 @@ describe('a reserved name', () => {
     ['hearsay:once', handler],
     ['hearsay:limit-changes', handler],
     ['hearsay limits', handler],
-    ['hearsay:lock report', (node, name) => node.claim(name)],
-    ['hearsay:singleton report', (node, name) => node.once(name, () => {})],
   ])('such as %s is accepted, with one warning', async (name, use) => {
     await using cluster = await three()
     for (const _ of [1, 2]) await cluster.complete(Promise.resolve(use(cluster.a, name)))
     expect(cluster.lines.filter((line) => line.includes(name))).toHaveLength(1)
+  })
+
+  test.each(['lock', 'singleton'])('of a %s is refused as a job key', async (kind) => {
+    await using cluster = await three()
+    const claim = cluster.a.claim(`hearsay:${kind} report`, { ttlMs: 1000 })
+    await expect(claim).rejects.toThrow('is the key of a lock or singleton')
   })
 
   test('causes no warning in an adapter, or in an event that arrives', async () => {

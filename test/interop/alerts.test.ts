@@ -110,12 +110,14 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
   'a job that throws': {
     fires: ['JobFailed'],
     ends: true,
-    once: (cluster) => void cluster.node('n1').once('report', fail).catch(ignore),
+    once: (cluster) =>
+      void cluster.node('n1').once('report', fail, { ttlMs: 3_600_000 }).catch(ignore),
   },
   'a job that throws before the first scrape of its process': {
     fires: ['JobFailed'],
     ends: true,
-    once: (cluster) => void cluster.start('n4').once('migration', fail).catch(ignore),
+    once: (cluster) =>
+      void cluster.start('n4').once('migration', fail, { ttlMs: 3_600_000 }).catch(ignore),
   },
   'a holder that blocks for longer than its lease': {
     fires: ['LeaseLost'],

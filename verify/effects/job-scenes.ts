@@ -217,7 +217,9 @@ async function changesAmongMany(app: Application): Promise<void> {
   const jobs = [...numbered(4), { name: 'repeated', workMs: 15_000, takeOver: true }]
   const services = () => cluster.nodes.filter(({ name }) => !['n19', 'n20'].includes(name))
   const calls = async (round: number) => {
-    const claims = services().map((node) => app.watch('claim', node.claim(`key ${round}`)))
+    const claims = services().map((node) =>
+      app.watch('claim', node.claim(`key ${round}`, { ttlMs: 30_000 })),
+    )
     await cluster.complete(Promise.all([app.hit(60, services()), ...claims]))
   }
   app.schedule(jobs, cluster.names.slice(0, 8))

@@ -104,7 +104,7 @@ function jobs(node: Node, work: () => Promise<string>): Act {
   const tick = (date: Date) => scheduled({ date, triggeredAt: date })
   return (peer) => [
     tick(new Date(1000 * ticks++)),
-    node.once(`job ${peer}`, work, { wait: true }),
+    node.once(`job ${peer}`, work, { ttlMs: 3_600_000, wait: true }),
     node.lock('lock', work, { timeoutMs: 5000 }),
     store.increment(peer),
   ]

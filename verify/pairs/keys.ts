@@ -172,7 +172,7 @@ export class Keys {
     const options = { leaseMs, ...this.#limitsOf(call) }
     const ttlMs = use === 'held' && calls.length === 1 ? FIRST_TTL_MS : HANDLE_TTL_MS
     try {
-      if (kind === 'job') await by.node.once(name, run, { ttlMs: TTL_MS, ...options })
+      if (kind === 'job') await by.node.once(name, run, { ...options, ttlMs: TTL_MS })
       else if (kind === 'singleton') await runSingleton(by.node, name, run, leaseMs)
       else if (hasHandle) await runWithHandle(by.node, name, run, { ttlMs, ...options })
       else await by.node.lock(name, run, options)

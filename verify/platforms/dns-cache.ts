@@ -74,7 +74,12 @@ async function countRuns(dns: NameServer, name: string, network: string, start: 
     nodes.push(node)
     await node.state.ready({ required: true, timeoutMs: START_MS })
     if (quorum !== undefined) list(bind)
-    await node.once('migrate', () => runs++, { wait: true, quorum, timeoutMs: START_MS })
+    await node.once('migrate', () => runs++, {
+      ttlMs: 3_600_000,
+      wait: true,
+      quorum,
+      timeoutMs: START_MS,
+    })
     list(bind)
   }
   await Promise.all(HOSTS.map(startInstance))

@@ -46,7 +46,7 @@ async function exchange(): Promise<Report> {
   await Promise.all([node.broadcast('e', ''), node.topic('t').publish('')])
   await Promise.all(HOSTS.map((one) => node.request(`app-${one}`, 'name')))
   await until('events or topic messages', () => heard.length === 2 * HOSTS.length)
-  return { ran: (await node.once('job', () => {})).ran }
+  return { ran: (await node.once('job', () => {}, { ttlMs: 3_600_000 })).ran }
 }
 
 async function until(what: string, isComplete: () => boolean): Promise<void> {

@@ -76,7 +76,8 @@ export class Application {
           leaseMs: 5000,
         }),
       'shared lock': () => this.#holdsAlone(node),
-      claim: async (key) => (await node.claim(key)) && !(await node.claim(key)),
+      claim: async (key) =>
+        (await node.claim(key, { ttlMs: 30_000 })) && !(await node.claim(key, { ttlMs: 30_000 })),
       job: () => this.#runsOnce(node),
     }
   }
@@ -100,10 +101,14 @@ export class Application {
   async #runsOnce(node: Node): Promise<boolean> {
     const key = `job ${this.#round}`
     let isRepeat = false
-    await node.once(key, () => {
-      isRepeat = this.#doneJobs.has(key)
-      this.#doneJobs.add(key)
-    })
+    await node.once(
+      key,
+      () => {
+        isRepeat = this.#doneJobs.has(key)
+        this.#doneJobs.add(key)
+      },
+      { ttlMs: 3_600_000 },
+    )
     return !isRepeat
   }
 }

@@ -7,12 +7,12 @@ import type { Node } from '../../host/api/node-api.ts'
 import { checkFunction } from '../../host/base/arguments.ts'
 import { bindContext } from '../../host/base/async/context.ts'
 import { caught } from '../../host/base/async/listeners.ts'
+import { checkNames } from '../../host/base/option-names.ts'
 import { checkNode, configError, show } from '../../host/base/texts.ts'
 import { isError } from '../../host/base/thrown.ts'
 import { type AdapterTopic, checkSize, NO_RECEIPTS, publish } from '../publish.ts'
-import { warnOfArguments } from '../setup.ts'
 import { shortName } from '../short-name.ts'
-import { reportError, warn, warnOfUnused } from '../warn.ts'
+import { reportError, warn } from '../warn.ts'
 import type { GraphqlMethods, GraphqlOptions } from './api.ts'
 import { decodeEvent, encodeEvent, splitName, withName } from './events.ts'
 import { globOf } from './glob.ts'
@@ -41,18 +41,18 @@ export class HearsayPubSub extends PubSubEngine implements GraphqlMethods {
 
   constructor(node: Node, options: GraphqlOptions) {
     super()
-    const { reviver, deserializer, serializer, triggerTransform, ...unused } = options
+    const { reviver, deserializer, serializer, triggerTransform } = options
     if (reviver && deserializer)
       throw configError('reviver and deserializer: give only one of them')
     checkNode(node, 'topic')
-    warnOfUnused('graphqlPubSub', unused)
+    checkNames('graphqlPubSub', options)
     for (const [name, value] of Object.entries({
       reviver,
       deserializer,
       serializer,
       triggerTransform,
     }))
-      if (value) warnOfArguments('graphqlPubSub', () => checkFunction(name, value))
+      if (value) checkFunction(name, value)
     this.#node = node
     this.#options = options
     this.#allEvents = node.topic(ALL_EVENTS, NO_RECEIPTS)

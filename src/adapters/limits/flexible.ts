@@ -5,21 +5,12 @@ import type { RateLimiterStoreAbstract } from 'rate-limiter-flexible'
 import RateLimiterRes from 'rate-limiter-flexible/lib/RateLimiterRes.js'
 import Base from 'rate-limiter-flexible/lib/RateLimiterStoreAbstract.js'
 import type { Node } from '../../host/api/node-api.ts'
+import { checkNames } from '../../host/base/option-names.ts'
 import { configError, show } from '../../host/base/texts.ts'
 import { checkVersion } from '../versions.ts'
-import { warnOfUnused } from '../warn.ts'
 import type { Count } from './count-table.ts'
 import { limitOf, type WhenLateOptions, wantsEstimates } from './estimates.ts'
 import { SharedCounts } from './shared-counts.ts'
-
-const REDIS_OPTIONS = [
-  'customIncrTtlLuaScript',
-  'insuranceLimiter',
-  'rejectIfRedisNotReady',
-  'storeClient',
-  'useRedis3AndLowerPackage',
-  'useRedisPackage',
-]
 
 /** The options of the limiters of `rate-limiter-flexible`, without `storeClient`, and with `whenLate`. */
 export type FlexibleLimiterOptions = Omit<
@@ -38,8 +29,7 @@ export function flexibleLimiter(
   options: FlexibleLimiterOptions,
 ): RateLimiterStoreAbstract {
   checkVersion('rate-limiter-flexible')
-  const unused = Object.entries(options).filter(([name]) => REDIS_OPTIONS.includes(name))
-  warnOfUnused('flexibleLimiter', Object.fromEntries(unused))
+  checkNames('flexibleLimiter', options)
   return new HearsayLimiter(node, options)
 }
 

@@ -222,8 +222,10 @@ export class RunDriver {
 
   async #claimInterval(): Promise<RunEvent> {
     const { host, options, due } = this.#parts
-    const terms = { quorum: options.quorum, ttlMs: due.intervalMs }
-    return (await host.node.claim(`${due.job} interval`, terms)) ? DONE : REFUSED
+    const { intervalMs: ttlMs = 0 } = due
+    return (await host.node.claim(`${due.job} interval`, { quorum: options.quorum, ttlMs }))
+      ? DONE
+      : REFUSED
   }
 
   /**

@@ -10,10 +10,10 @@ export interface ClaimOptions extends Waiting {
    */
   readonly quorum?: number | 'majority' | undefined
   /**
-   * How long the key stays taken: after the run with `once`, by default an hour; after the call with `claim`, by default 30
-   * seconds. Up to 31 days.
+   * Required. How long the key stays taken: after the run with `once`, and after the call with `claim`. A later call
+   * takes it again. Up to 31 days.
    */
-  readonly ttlMs?: number | undefined
+  readonly ttlMs: number
 }
 
 /** How a job keeps its key while it runs. */
@@ -113,21 +113,21 @@ export interface NodeOnce {
    * [the vote stays undecided](guarantees/jobs.md). `timeoutMs` and `signal` end the wait for the key, and leave it free.
    * A job that has begun goes on. A key has up to 1024 characters.
    * @example
-   * const { ran, by } = await node.once('report 2026-12-22', () => console.log('writing the report'))
+   * const { ran, by } = await node.once('report 2026-12-22', () => console.log('writing the report'), { ttlMs: 86_400_000 })
    * console.log(ran ? 'done' : `${by} does it`)
    */
   readonly once: <T>(
     key: string,
     job: (run: OnceRun) => T | Promise<T>,
-    options?: OnceOptions,
+    options: OnceOptions,
   ) => Promise<OnceResult<T>>
   /**
    * Takes a key, without a job. One call gets true. All others, also on this member, get false until `ttlMs` is over.
    * The key stays taken if this member fails, so its job runs once or not at all. Rejects as `once` does.
    * @example
-   * if (await node.claim('cleanup 12:00')) console.log('cleaning up')
+   * if (await node.claim('cleanup 12:00', { ttlMs: 3_600_000 })) console.log('cleaning up')
    */
-  readonly claim: (key: string, options?: ClaimOptions) => Promise<boolean>
+  readonly claim: (key: string, options: ClaimOptions) => Promise<boolean>
   /**
    * Keeps a task running on one of the members that make this call. The task stays here until its signal aborts, even if
    * `run` returns earlier. If `run` throws, the error is logged, and the task starts again after 1 to 30 seconds. Returns a

@@ -1,10 +1,8 @@
-// The names of the options of each call. An unknown name is probably misspelled, and would
+// The names of the options of each call and adapter. An unknown name is probably misspelled, and would
 // otherwise be ignored silently. arguments.ts checks the values.
 
-import type { Logger } from '../api/node-api.ts'
 import { checkWaiting, configError, isObject } from './arguments.ts'
 import { nearest } from './suggest.ts'
-import { mayWarn, ONCE } from './warning-limit.ts'
 
 const WRITE = ['acks', 'timeoutMs'] as const
 const CLAIM = ['quorum', 'ttlMs', 'timeoutMs', 'signal'] as const
@@ -12,6 +10,7 @@ const MESSAGE = ['headers', 'timeoutMs', 'signal'] as const
 const REQUEST = ['codec', 'schema', 'answer', ...MESSAGE] as const
 const SCHEDULE = ['quorum', 'noOverlap', 'takeOver', 'leaseMs', 'onSkip', 'withSignal'] as const
 const WAITING = ['timeoutMs', 'signal'] as const
+const WINDOW_STORE = ['resetExpiryOnChange', 'whenLate'] as const
 const WATCH = ['prefix', 'initial', 'signal'] as const
 
 /** By the name of the call. */
@@ -57,6 +56,35 @@ const NAMES = {
   jobHistory: WAITING,
   runOnce: SCHEDULE,
   runCronJobsOnce: [...SCHEDULE, 'requireNames'],
+  runCoordinator: ['quorum'],
+  expressStore: WINDOW_STORE,
+  honoStore: WINDOW_STORE,
+  fastifyStore: ['nameSpace', 'whenLate'],
+  nestStorage: ['whenLate'],
+  flexibleLimiter: [
+    'points',
+    'duration',
+    'keyPrefix',
+    'blockDuration',
+    'blockOnConsumed',
+    'execEvenly',
+    'execEvenlyMinDelayMs',
+    'inMemoryBlockOnConsumed',
+    'inMemoryBlockDuration',
+    'insuranceLimiter',
+    'whenLate',
+  ],
+  graphqlPubSub: ['reviver', 'deserializer', 'serializer', 'triggerTransform'],
+  mqEmitter: [
+    'name',
+    'concurrency',
+    'matchEmptyLevels',
+    'separator',
+    'wildcardOne',
+    'wildcardSome',
+  ],
+  nextCacheHandler: ['bytesMax'],
+  socketIoAdapter: ['key', 'requestsTimeout'],
 } as const satisfies Readonly<Record<string, readonly string[]>>
 
 /**
@@ -72,20 +100,10 @@ export function checkNames(call: keyof typeof NAMES, options: unknown): void {
   throw configError(`${problems.join('; ')} (the options are ${known.join(', ')})`, problems)
 }
 
-/** Logs each option that this call does not have, once. For calls that have always accepted such options. */
-export function warnOfNames(call: keyof typeof NAMES, options: unknown, logger: Logger): void {
-  if (!isObject(options)) return
-  const known: readonly string[] = NAMES[call]
-  for (const key in options) {
-    if (known.includes(key) || !mayWarn(logger, call, key, 0, ONCE)) continue
-    logger.warn({ options: known.join(', ') }, `${call} ignores ${unknownOption(key, known)}`)
-  }
-}
-
-/** Checks the time limit and the signal of a call, and logs its unknown options. */
-export function checkOptions(call: keyof typeof NAMES, options: unknown, logger: Logger): void {
+/** Checks the names of a call's options, its time limit and its signal. */
+export function checkOptions(call: keyof typeof NAMES, options: unknown): void {
   checkWaiting(options)
-  warnOfNames(call, options, logger)
+  checkNames(call, options)
 }
 
 /** The text about an unknown option, with the one that may be meant. */

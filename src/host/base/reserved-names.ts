@@ -17,7 +17,6 @@ const TEXT = {
     'hearsay uses this event name itself, so no listener receives the event; choose a name that does not begin with hearsay:',
   handler:
     'this handler has a name that hearsay reserves, and may replace one that locks, topics or limits need; choose a name that does not begin with hearsay',
-  job: 'this job key is also the key of a lock or singleton, so each blocks the other; choose a key that does not begin with hearsay:',
 } as const
 
 export function warnOfReserved(

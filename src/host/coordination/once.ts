@@ -2,22 +2,14 @@
 
 import { HearsayError, type Millis } from '../../core/index.ts'
 import type { NodeOnce, OnceOptions, OnceRun } from '../api/once-api.ts'
-import { isEventKind } from '../base/arguments.ts'
 import { remaining } from '../base/async/waiting.ts'
-import { warnOfNames } from '../base/option-names.ts'
-import { warnOfReserved } from '../base/reserved-names.ts'
-import { warnOnce } from '../base/warning-limit.ts'
 import type { Activity } from '../reports/activity/activity.ts'
 import { type EndJob, ON_LEASE, UNCOUNTED } from '../reports/activity/jobs.ts'
 import { checkClaim, checkOnce } from './checks.ts'
-import { isKeyOfLock } from './leases/caller/call.ts'
 import { Lease } from './leases/caller/lease.ts'
 import type { Leases } from './leases/caller/leases.ts'
 import type { Claim } from './leases/protocol/claims.ts'
 
-/** How long a key stays taken by default: after `claim`, and after the end of a job. */
-const CLAIM_MS = 30_000
-const DONE_MS = 3_600_000
 /** A call with `wait` rejects after so many aborted runs. A job that outlasts each lease would never end otherwise. */
 const ABORTED_RUNS_MAX = 3
 
@@ -30,34 +22,19 @@ export class Once implements Pick<NodeOnce, 'once' | 'claim'> {
     this.#leases = leases
   }
 
-  readonly claim: NodeOnce['claim'] = async (key, options = {}) => {
+  readonly claim: NodeOnce['claim'] = async (key, options) => {
     checkClaim(key, options)
-    warnOfNames('claim', options, this.#leases.host.logger)
-    if (isKeyOfLock(key)) warnOfReserved(this.#leases.host.logger, 'job', key)
-    const { ttlMs = CLAIM_MS, quorum, signal, timeoutMs } = options
+    const { ttlMs, quorum, signal, timeoutMs } = options
     return await this.#leases.claim(
       { kind: 'claim', name: key, key, quorum, signal, timeoutMs },
       ttlMs,
     )
   }
 
-  /** Users of `EventEmitter` expect `once` to add a listener. */
-  #warnOfEventKind(key: string): void {
-    if (!isEventKind(key)) return
-    warnOnce(
-      this.#leases.host.logger,
-      { key },
-      `once('${key}', fn) runs fn now as a job on one member, and adds no listener; use on('${key}', fn) for the event, or rename the job`,
-    )
-  }
-
-  readonly once: NodeOnce['once'] = async (key, job, options = {}) => {
+  readonly once: NodeOnce['once'] = async (key, job, options) => {
     checkOnce(key, job, options)
-    this.#warnOfEventKind(key)
     const { host, pauses } = this.#leases
-    warnOfNames('once', options, host.logger)
-    if (isKeyOfLock(key)) warnOfReserved(host.logger, 'job', key)
-    const { ttlMs = DONE_MS, wait = false } = options
+    const { ttlMs, wait = false } = options
     const waiting = remaining(host.clock, options)
     for (let abortedRuns = 1; ; abortedRuns++) {
       // A spread would make new hidden classes for each call, which its lease keeps.
@@ -86,7 +63,7 @@ function failedElsewhere({ key, holder, untilMs }: Claim, nowMs: Millis): Hearsa
 async function runJob<T>(
   job: (run: OnceRun) => T | Promise<T>,
   lease: Lease,
-  { ttlMs, wait }: Pick<OnceOptions, 'wait'> & { readonly ttlMs: Millis },
+  { ttlMs, wait }: Pick<OnceOptions, 'ttlMs' | 'wait'>,
   end: EndJob,
 ): Promise<{ readonly value: T; readonly isFinished: boolean }> {
   let hasSignal = false

@@ -36,11 +36,11 @@ const ACCUSERS_MAX = 8
 type Questions = Pick<Node, 'investigate' | 'ping' | 'views' | 'coverage'>
 
 export function questionsOf(parts: QuestionParts): Questions {
-  const { commands, reader, clock, logger, probeTimeoutMs } = parts
+  const { commands, reader, clock, probeTimeoutMs } = parts
   return {
     async investigate(name, waiting = {}) {
       checkName('name', name)
-      checkOptions('investigate', waiting, logger)
+      checkOptions('investigate', waiting)
       const { signal, timeoutMs = CASE_MS } = waiting
       const names = reader.accusersOf(name).slice(0, ACCUSERS_MAX)
       if (names.length === 0) return reader.why(name)
@@ -50,7 +50,7 @@ export function questionsOf(parts: QuestionParts): Questions {
     },
     async ping(name, waiting = {}) {
       checkName('name', name)
-      checkOptions('ping', waiting, logger)
+      checkOptions('ping', waiting)
       const isTcp = parts.protocolTo(name) === 'tcp'
       const { signal, timeoutMs = probeTimeoutMs * (isTcp ? TCP_ROUND_TRIPS : 1) } = waiting
       const endMs = clock.now() + timeoutMs
@@ -64,13 +64,13 @@ export function questionsOf(parts: QuestionParts): Questions {
       return { rttMs, protocol: parts.protocolTo(name) }
     },
     async views(waiting = {}) {
-      checkOptions('views', waiting, logger)
+      checkOptions('views', waiting)
       const { signal, timeoutMs = ASK_MS } = waiting
       const outcome = await commands.ask({ kind: 'ask-views', timeoutMs }, 'views', { signal })
       return viewReport(reader.ownView(), outcome)
     },
     async coverage(id, waiting = {}) {
-      checkOptions('coverage', waiting, logger)
+      checkOptions('coverage', waiting)
       const { signal, timeoutMs = ASK_MS } = waiting
       const command = { kind: 'ask-event', event: parseEventId(id), timeoutMs } as const
       const endMs = clock.now() + timeoutMs

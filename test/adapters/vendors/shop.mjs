@@ -85,7 +85,9 @@ async function play() {
       await node.query('price', 'secret')
       await node.channel('cache').send('worker', 'secret')
       await node.topic('room 17').publish('secret', { headers: { token: 'secret' } })
-      await node.once('bill 17', () => mark('write bill').then(() => 'secret'))
+      await node.once('bill 17', () => mark('write bill').then(() => 'secret'), {
+        ttlMs: 3_600_000,
+      })
       await (await node.acquire(`invite ann@example.com ${'x'.repeat(300)}`)).release()
       await limit.increment('secret')
     },
@@ -112,7 +114,7 @@ async function play() {
       await node.broadcast('deployed', 'secret')
       await node.state.map('flags').set('sale', 'secret', { acks: 'all' })
       await node.presence('room').track('ann')
-      await node.claim('cleanup')
+      await node.claim('cleanup', { ttlMs: 30_000 })
     },
     async 'own storage'() {
       seen.tenant = await tenant.run('a', () => node.lock('tenant', () => tenant.getStore()))

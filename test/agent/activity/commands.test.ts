@@ -87,8 +87,10 @@ test('request prints the exact answer into a pipe, and escapes it on a terminal'
 })
 
 test('jobs shows when a job last succeeded', async () => {
-  await shop.once('report 1', () => {})
-  await shop.once('repair 1', () => Promise.reject(new Error('no database'))).catch(String)
+  await shop.once('report 1', () => {}, { ttlMs: 3_600_000 })
+  await shop
+    .once('repair 1', () => Promise.reject(new Error('no database')), { ttlMs: 3_600_000 })
+    .catch(String)
   const { out, err } = await agent.ask('jobs rep')
   expect(err).toContain('a * stands for')
   expect(out).toMatch(/repair \*\tshop\t1\t1\t.*\t-\n/)

@@ -38,8 +38,8 @@ test('a member without the handler is no error of a query', async () => {
 test('runs of one job share a name, and the requests of the library do not count', async () => {
   await using cluster = await simCluster({ nodes: 2 })
   const node = cluster.node('n1')
-  await cluster.complete(node.once('s3 2026-03-01T10:00:00.000Z', () => {}))
-  await cluster.complete(node.once('s3 17', fail).catch(() => {}))
+  await cluster.complete(node.once('s3 2026-03-01T10:00:00.000Z', () => {}, { ttlMs: 3_600_000 }))
+  await cluster.complete(node.once('s3 17', fail, { ttlMs: 3_600_000 }).catch(() => {}))
   const stop = node.singleton('mailer', () => {})
   await cluster.run(1000)
   expect(node.metrics()).toMatchObject({

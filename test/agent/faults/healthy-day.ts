@@ -53,7 +53,7 @@ export function healthyDay({ cluster, n1, n2, n3, sleep }: Stage): Play {
   const scaleDown = () => pods.shift()?.leave()
   const runCronPod = async (at: number) => {
     const pod = cluster.start(`cron-${at}`)
-    await pod.once(`report ${at}`, () => work(pod, at, sleep))
+    await pod.once(`report ${at}`, () => work(pod, at, sleep), { ttlMs: 3_600_000 })
     await pod.leave()
   }
   const makeRareErrors = () =>

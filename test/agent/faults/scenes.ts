@@ -146,7 +146,7 @@ export const SCENES: Readonly<Record<Fault, Scene>> = {
   },
   'job-error': {
     finding: /on n3 \(report \*/,
-    begin: ({ n3 }) => ({ step: (at) => n3.once(`report ${at}`, fail) }),
+    begin: ({ n3 }) => ({ step: (at) => n3.once(`report ${at}`, fail, { ttlMs: 3_600_000 }) }),
   },
   lease: {
     finding: /on n3 \(lock import/,

@@ -49,7 +49,8 @@ export async function addDatabase(copy: Copy): Promise<void> {
   const service = `import { addToCart } from './jobs.mjs'
 ${replaced(copy.read('service.mjs'), /(?=\['\/metrics')/, "['/cart', addToCart(node)], ")}`
   write('service.mjs', service)
-  const byKey = "node.once('migrate ' + process.env.RELEASE, migrate, { wait: true, signal })"
+  const byKey =
+    "node.once('migrate ' + process.env.RELEASE, migrate, { ttlMs: 3_600_000, wait: true, signal })"
   write('service-with-once.mjs', replaced(service, /node\.lock\('migrate'.*/, byKey))
   write('main-with-once.mjs', replaced(copy.read('main.mjs'), /service(?=\.mjs)/, '$&-with-once'))
 }

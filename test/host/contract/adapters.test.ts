@@ -1,4 +1,4 @@
-// Every adapter names a wrong argument when it is set up.
+// Every adapter refuses a wrong argument when it is set up.
 
 import { afterEach, expect, test, vi } from 'vitest'
 import { runOnce } from '../../../src/adapters/once.ts'
@@ -30,15 +30,13 @@ test.each(allBut('nextCacheHandler'))(
   async (_, [setUp]) => {
     await using rig = await pair()
     for (const node of [Promise.resolve(rig.node), undefined])
-      expect(complaintsOf(() => setUp(node as never, {} as never))).toContain('await createNode()')
+      expect(() => setUp(node as never, {} as never)).toThrow('await createNode()')
   },
 )
 
-// That limiter passes its options on to the class of another package.
-test.each(allBut('flexibleLimiter'))('%s warns of a misspelled option', async (_, [setUp]) => {
+test.each(Object.entries(ADAPTERS))('%s refuses a misspelled option', async (_, [setUp]) => {
   await using rig = await pair()
-  const text = complaintsOf(() => setUp(rig.node, { qourum: 2 } as never)) + rig.lines
-  expect(text).toMatch(/ignores.* qourum/)
+  expect(() => setUp(rig.node, { qourum: 2 } as never)).toThrow('qourum: unknown option')
 })
 
 test.each(Object.entries(ADAPTERS))(
@@ -47,13 +45,13 @@ test.each(Object.entries(ADAPTERS))(
     await using rig = await pair()
     expect(complaintsOf(() => setUp(rig.node, {} as never))).toBe('')
     for (const option of Object.keys(wrong))
-      expect(complaintsOf(() => setUp(rig.node, wrong as never))).toContain(`${option}: `)
+      expect(() => setUp(rig.node, wrong as never)).toThrow(`${option}: `)
   },
 )
 
-test('runOnce warns of a job that was called instead of passed', async () => {
+test('runOnce refuses a job that was called instead of passed', async () => {
   await using rig = await pair()
-  expect(complaintsOf(() => runOnce(rig.node, NAME, Promise.resolve() as never))).toBe(
-    'hearsay: runOnce has a wrong argument: job: a function expected, got [object Promise]',
+  expect(() => runOnce(rig.node, NAME, Promise.resolve() as never)).toThrow(
+    'job: a function expected, got [object Promise]',
   )
 })

@@ -120,7 +120,7 @@ test('a section, a job and an update keep the context and the error of their cal
   }
   const calls = tenant.run('caller', () => [
     node.lock(NAME, run),
-    node.once(NAME, run),
+    node.once(NAME, run, { ttlMs: 3_600_000 }),
     node.state.map(NAME).update('k', run),
   ])
   const errors = await cluster.complete(Promise.all(calls.map((call) => call.catch(String))))

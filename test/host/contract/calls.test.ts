@@ -36,16 +36,13 @@ async function served(name: string) {
   return { call, ...rig }
 }
 
-test.each(Object.keys(CALLS))('%s names a misspelled option, and no other', async (name) => {
+test.each(Object.keys(CALLS))('%s refuses a misspelled option, and no other', async (name) => {
   await using rig = await served(name)
   const right = rig.call({})
   const wrong = rig.call({ timeout: 300 })
   await rig.cluster.run(100)
   expect(right.errors).not.toContainEqual(expect.objectContaining({ code: 'HEARSAY_CONFIG' }))
-  const texts = [...rig.lines, ...wrong.errors.map(String)]
-  expect(texts.filter((text) => text.includes(': unknown'))).toEqual([
-    expect.stringContaining('timeout: unknown'),
-  ])
+  expect(wrong.errors.map(String)).toEqual([expect.stringContaining('timeout: unknown')])
 })
 
 test.each(callsWith('timeoutMs'))('%s ends at its limit beside a lost host', async (name) => {

@@ -15,10 +15,9 @@ test.each(['lock', 'once'] as const)(
     const hang = () => new Promise<void>((end) => ends.push(end))
     const codes: string[] = []
     for (let at = 0; at < 600; at++) {
-      cluster
-        .node('n1')
-        [kind](`key ${at}`, hang)
-        .catch(({ code }: { code: string }) => codes.push(code))
+      const [{ lock, once }, key] = [cluster.node('n1'), `key ${at}`]
+      const call = kind === 'lock' ? lock(key, hang) : once(key, hang, { ttlMs: 3_600_000 })
+      call.catch(({ code }: { code: string }) => codes.push(code))
       if (at % 10 === 0) await cluster.run(10)
     }
     await cluster.run(10)
@@ -53,7 +52,9 @@ test('taken keys are refused within the budget, stay taken, and make room when t
 test('a batch of claims whose votes together exceed the budget succeeds in portions', async () => {
   const budget = useBudget(8 * MIB)
   await using cluster = await settled({ nodes: 1 })
-  const claims = Array.from({ length: 1500 }, (_, at) => cluster.node('n1').claim(`mail ${at}`))
+  const claims = Array.from({ length: 1500 }, (_, at) =>
+    cluster.node('n1').claim(`mail ${at}`, { ttlMs: 30_000 }),
+  )
   expect(budget.bytes).toBeLessThan(8 * MIB)
   expect(new Set(await cluster.complete(Promise.all(claims)))).toEqual(new Set([true]))
   expect(budget.bytes).toBeLessThan(MIB)

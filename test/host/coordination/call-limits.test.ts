@@ -6,15 +6,29 @@ import { simCluster } from '../../../src/testing/index.ts'
 import { useBudget } from '../budget-rig.ts'
 import { settled } from './rig.ts'
 
-type Ask = (node: Node, key: string, work: () => void, options?: ClaimOptions) => Promise<unknown>
+type Ask = (
+  node: Node,
+  key: string,
+  work: () => void,
+  options?: Omit<ClaimOptions, 'ttlMs'>,
+) => Promise<unknown>
 
 const CALLS: readonly (readonly [title: string, kind: string, ask: Ask])[] = [
-  ['claim', 'claim', async (node, key, work, terms) => (await node.claim(key, terms)) && work()],
-  ['once', 'once', (node, key, work, terms) => node.once(key, work, terms)],
+  [
+    'claim',
+    'claim',
+    async (node, key, work, terms) =>
+      (await node.claim(key, { ttlMs: 30_000, ...terms })) && work(),
+  ],
+  [
+    'once',
+    'once',
+    (node, key, work, terms) => node.once(key, work, { ttlMs: 3_600_000, ...terms }),
+  ],
   [
     'once with wait',
     'once',
-    (node, key, work, terms) => node.once(key, work, { wait: true, ...terms }),
+    (node, key, work, terms) => node.once(key, work, { ttlMs: 3_600_000, wait: true, ...terms }),
   ],
   ['lock', 'lock', (node, key, work, terms) => node.lock(key, work, terms)],
 ]
@@ -75,7 +89,9 @@ test('the start of a cluster does not count against claims that wait for room', 
   useBudget(4 * 1_048_576)
   await using cluster = await simCluster({ nodes: 2 })
   const { claim } = cluster.node('n2')
-  const claims = Array.from({ length: 150 }, (_, at) => claim(`k${at}`, { timeoutMs: 500 }))
+  const claims = Array.from({ length: 150 }, (_, at) =>
+    claim(`k${at}`, { ttlMs: 30_000, timeoutMs: 500 }),
+  )
   expect(new Set(await cluster.complete(Promise.all(claims)))).toEqual(new Set([true]))
 })
 
@@ -84,8 +100,10 @@ test('a claim ends at its limit while it waits for room', async () => {
   await using cluster = await settled({ nodes: 2, options })
   const { claim } = cluster.node('n2')
   cluster.freeze('n1', 1500)
-  const earlier = Promise.all(Array.from({ length: 150 }, (_, at) => claim(`k${at}`)))
-  const late = cluster.complete(claim('last', { timeoutMs: 200 }), { withinMs: 210 })
+  const earlier = Promise.all(
+    Array.from({ length: 150 }, (_, at) => claim(`k${at}`, { ttlMs: 30_000 })),
+  )
+  const late = cluster.complete(claim('last', { ttlMs: 30_000, timeoutMs: 200 }), { withinMs: 210 })
   await expect(late).rejects.toThrow('make fewer calls at once')
   await cluster.complete(earlier)
 })
@@ -93,7 +111,7 @@ test('a claim ends at its limit while it waits for room', async () => {
 test('a job whose votes lacked their quorum says so at its limit', async () => {
   await using cluster = await settled({ nodes: 3, options })
   cluster.disconnect('n3', 'refused')
-  const call = cluster.node('n1').claim('k', { quorum: 3, timeoutMs: 8000 })
+  const call = cluster.node('n1').claim('k', { ttlMs: 30_000, quorum: 3, timeoutMs: 8000 })
   await expect(cluster.complete(call, { withinMs: 8010 })).rejects.toMatchObject({
     code: 'HEARSAY_NO_QUORUM',
   })

@@ -72,7 +72,9 @@ describe('the seats', () => {
     const next = cluster.start('next')
     await cluster.complete(next.ready())
     await cluster.complete(cluster.node('n1').leave())
-    expect(await cluster.complete(next.claim('sale'), { withinMs: 100 })).toBe(false)
+    expect(await cluster.complete(next.claim('sale', { ttlMs: 30_000 }), { withinMs: 100 })).toBe(
+      false,
+    )
   })
 
   test('carry more keys than fit into one message through the replacement of all members', async () => {
@@ -106,7 +108,9 @@ describe.each(['name', 'fixed'] as const)('with seeds of the kind %s', (seeds) =
     expect(leaders()).toEqual([expect.not.stringMatching(cutOff)])
     expect(await lockAt(cluster, cutOff)).toMatch(/fell silent.*partition.*only if you have seen/)
     await expect(
-      cluster.complete(cluster.node(cutOff).once('job', () => {}, { timeoutMs: 3000 })),
+      cluster.complete(
+        cluster.node(cutOff).once('job', () => {}, { ttlMs: 3_600_000, timeoutMs: 3000 }),
+      ),
     ).rejects.toMatchObject({ code: 'HEARSAY_NO_QUORUM' })
     cluster.heal()
     expect(await lockAt(cluster, cutOff, 40_000)).toBe('ran')
@@ -221,7 +225,7 @@ test('a claim that a partition interrupts after its vote is refused, and leaves 
   await cluster.run(60_000)
   const refused = first.flatMap((outcome, at) => (outcome === 'refused' ? `k${at}` : []))
   const again = await cluster.complete(
-    Promise.all(refused.map((key) => cluster.node('n3').claim(key))),
+    Promise.all(refused.map((key) => cluster.node('n3').claim(key, { ttlMs: 30_000 }))),
   )
   expect(new Set(again)).toEqual(new Set([true]))
 })

@@ -312,7 +312,7 @@ test('a newcomer passes its turn also if its node is of a release that cannot de
   rig.cluster.kill('n1')
   const node = rig.cluster.start('late')
   const { once } = node
-  const calls = vi.spyOn(node, 'once').mockImplementation((key, job, options = {}) => {
+  const calls = vi.spyOn(node, 'once').mockImplementation((key, job, options) => {
     const onLease = Reflect.get(options, ON_LEASE)
     const withoutField = (lease: object) => onLease(Object.assign(lease, { isDeclined: undefined }))
     return once(key, job, Object.assign({}, options, { [ON_LEASE]: withoutField }))

@@ -87,12 +87,12 @@ test.for([0, 100, 200])(
 test('a job that ends after the leave, just before the exit, is not repeated', async () => {
   await using cluster = await livingOn()
   const job = () => sleep(cluster, 50_000)
-  const first = cluster.node('n1').once('billing', job)
+  const first = cluster.node('n1').once('billing', job, { ttlMs: 3_600_000 })
   void first.then(() => cluster.kill('n1'))
   await cluster.run(100)
   await cluster.complete(cluster.node('n1').leave())
   await replaceAll(cluster)
-  const second = cluster.node('new-n2').once('billing', job, { wait: true })
+  const second = cluster.node('new-n2').once('billing', job, { ttlMs: 3_600_000, wait: true })
   expect(await cluster.complete(second, { withinMs: 60_000 })).toEqual({ ran: false, by: 'n1' })
   expect(await first).toMatchObject({ ran: true })
 })
@@ -220,7 +220,7 @@ test.each([1, 2, 3, 4])(
       seed,
       options: { logger: false, livesOn: true },
     })
-    void cluster.node('n1').once('report', forEver)
+    void cluster.node('n1').once('report', forEver, { ttlMs: 3_600_000 })
     await cluster.run(2000)
     cluster.partition(['n3'], { healMs: 10_000 })
     await cluster.complete(cluster.node('n1').leave())
@@ -228,7 +228,7 @@ test.each([1, 2, 3, 4])(
     await cluster.run(11_000)
     const second = vi.fn()
     for (let tries = 0; tries < 12; tries++) {
-      void cluster.node('n2').once('report', second)
+      void cluster.node('n2').once('report', second, { ttlMs: 3_600_000 })
       await cluster.run(1000)
     }
     expect(second).not.toHaveBeenCalled()

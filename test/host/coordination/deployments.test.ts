@@ -36,7 +36,7 @@ describe.each([undefined, 'majority'] as const)('with quorum %s no job runs agai
     const askAll = async () => {
       const [node = expect.unreachable()] = cluster.nodes
       const asked = Array.from({ length: 60 }, (_, i) =>
-        node.once(`job ${i}`, () => {}, { quorum }),
+        node.once(`job ${i}`, () => {}, { ttlMs: 3_600_000, quorum }),
       )
       return await cluster.complete(Promise.all(asked))
     }
@@ -48,10 +48,12 @@ describe.each([undefined, 'majority'] as const)('with quorum %s no job runs agai
 
 test('a job that finishes while its node leaves stays finished', async () => {
   await using cluster = await simCluster({ nodes: 2 })
-  void cluster.node('n1').once('job', () => new Promise<void>((done) => cluster.after(2000, done)))
+  void cluster
+    .node('n1')
+    .once('job', () => new Promise<void>((done) => cluster.after(2000, done)), { ttlMs: 3_600_000 })
   await cluster.run(3000)
   await leave(cluster, ['n1'])
-  expect(await cluster.complete(cluster.node('n2').claim('job'))).toBe(false)
+  expect(await cluster.complete(cluster.node('n2').claim('job', { ttlMs: 30_000 }))).toBe(false)
 })
 
 test('a cluster without jobs sends no requests once it has its council', async () => {
@@ -64,8 +66,8 @@ test('a cluster without jobs sends no requests once it has its council', async (
 test('a leave reports a job that goes on, and keys that no member took', async () => {
   await using cluster = await settled({ nodes: 1 })
   const node = cluster.node('n1')
-  await cluster.complete(node.claim('done'))
-  void node.once('endless', () => new Promise(() => {}))
+  await cluster.complete(node.claim('done', { ttlMs: 30_000 }))
+  void node.once('endless', () => new Promise(() => {}), { ttlMs: 3_600_000 })
   await cluster.run(20_000)
   await cluster.complete(cluster.start('n2').ready())
   cluster.block('tcp', ['n2'])
@@ -76,7 +78,7 @@ test('a leave reports a job that goes on, and keys that no member took', async (
 
 test('members that all leave at once have nothing to wait for', async () => {
   await using cluster = await simCluster({ nodes: 4 })
-  await cluster.complete(cluster.node('n1').claim('done', { quorum: 3 }))
+  await cluster.complete(cluster.node('n1').claim('done', { ttlMs: 30_000, quorum: 3 }))
   const onUnfinished = (work: unknown) => expect.unreachable(JSON.stringify(work))
   const left = cluster.nodes.map((node) => node.leave({ onUnfinished }))
   await cluster.complete(Promise.all(left), { withinMs: 2000 })

@@ -21,7 +21,7 @@ const faults = {
 
 interface Story {
   readonly seed: number
-  readonly options: OnceOptions
+  readonly options: Partial<OnceOptions>
   readonly kinds: readonly (keyof typeof faults)[]
 }
 

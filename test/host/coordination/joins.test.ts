@@ -17,7 +17,7 @@ async function longestWaitMs(cluster: SimCluster, node: Node): Promise<number> {
   const calls = namesOf(60, node.name).map(async (key, i) => {
     await sleep(cluster, 50 * i)
     const startMs = cluster.nowMs
-    await Promise.all([node.lock(key, () => {}), node.claim(key)])
+    await Promise.all([node.lock(key, () => {}), node.claim(key, { ttlMs: 30_000 })])
     return cluster.nowMs - startMs
   })
   return Math.max(...(await Promise.all(calls)))
@@ -100,7 +100,9 @@ test('members that all start together meet short time limits', async () => {
   const calls = [
     lock('k', held, { timeoutMs: 200 }),
     lock('k', held, { timeoutMs: 200 }),
-    ...[1, 2].map(() => once('k', held, { wait: true, timeoutMs: 200 }).then(() => 'ran')),
+    ...[1, 2].map(() =>
+      once('k', held, { ttlMs: 3_600_000, wait: true, timeoutMs: 200 }).then(() => 'ran'),
+    ),
   ]
   expect(await cluster.complete(Promise.all(calls))).toEqual(['ran', 'ran', 'ran', 'ran'])
 })
@@ -120,7 +122,9 @@ test.each([
       await sleep(cluster, Math.max(0, startMs + step * 250 - cluster.nowMs))
       const hold = () => sleep(cluster, takers.push(`lock ${step}`) && 60_000)
       node.lock(`${step}`, hold, { timeoutMs: 0 }).catch(() => {})
-      void node.claim(`${step}`).then((isOwn) => isOwn && takers.push(`claim ${step}`))
+      void node
+        .claim(`${step}`, { ttlMs: 30_000 })
+        .then((isOwn) => isOwn && takers.push(`claim ${step}`))
     }
   }
   void ask(cluster.node('n1'))

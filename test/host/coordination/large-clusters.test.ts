@@ -153,7 +153,7 @@ test('workers make no majority of one voter in three', async () => {
   const claims = ['w1', 'n1'].map((name) =>
     cluster
       .node(name)
-      .claim('k', { quorum: 'majority' })
+      .claim('k', { ttlMs: 30_000, quorum: 'majority' })
       .catch(({ code }) => code),
   )
   expect(await cluster.complete(Promise.all(claims))).toEqual(['HEARSAY_NO_QUORUM', true])

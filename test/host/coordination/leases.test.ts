@@ -8,13 +8,17 @@ import { type Run, recordedJob } from './rig.ts'
 const quorum = 'majority'
 
 /** All members wait for a job of 100 seconds. */
-async function migrate(cluster: SimCluster, options: OnceOptions) {
+async function migrate(cluster: SimCluster, options: Omit<OnceOptions, 'ttlMs'>) {
   const runs: Run[] = []
   const endedMs: number[] = []
   const ask = (name: string) =>
     void cluster
       .node(name)
-      .once('job', recordedJob(cluster, runs, name, 100_000), { wait: true, ...options })
+      .once('job', recordedJob(cluster, runs, name, 100_000), {
+        ttlMs: 3_600_000,
+        wait: true,
+        ...options,
+      })
       .then(
         () => endedMs.push(cluster.nowMs),
         () => {},
@@ -81,7 +85,7 @@ test('a call whose job outlasts each lease rejects after three runs', async () =
       cluster.freeze('n1', 2000)
       return recordedJob(cluster, runs, 'n1')(run)
     },
-    { quorum, wait: true, leaseMs: 1000 },
+    { ttlMs: 3_600_000, quorum, wait: true, leaseMs: 1000 },
   )
   await expect(cluster.complete(call)).rejects.toThrow('raise leaseMs')
   expect(runs).toHaveLength(3)
@@ -102,7 +106,9 @@ test.each([
     await cluster.run(40_000)
     cluster.start('n6')
     await cluster.run(20_000)
-    const claims = cluster.nodes.map((node) => node.claim('job', { quorum }).catch(() => false))
+    const claims = cluster.nodes.map((node) =>
+      node.claim('job', { ttlMs: 30_000, quorum }).catch(() => false),
+    )
     const results = await cluster.complete(Promise.all(claims), { withinMs: 70_000 })
     expect(results.filter(Boolean)).toHaveLength(sides)
   },

@@ -103,9 +103,11 @@ test('calls reject as silent if the members do not answer, also after the lock w
 
 test('a job that waits for another run rejects as busy', async () => {
   await using cluster = await settled({ nodes: 2 })
-  void cluster.node('n1').once('k', () => sleep(cluster, 1000))
+  void cluster.node('n1').once('k', () => sleep(cluster, 1000), { ttlMs: 3_600_000 })
   await cluster.run(100)
-  const call = cluster.node('n2').once('k', () => {}, { wait: true, timeoutMs: 200 })
+  const call = cluster
+    .node('n2')
+    .once('k', () => {}, { ttlMs: 3_600_000, wait: true, timeoutMs: 200 })
   expect(await cluster.complete(outcomeOf(call))).toBe('HEARSAY_TIMEOUT busy')
 })
 

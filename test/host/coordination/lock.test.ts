@@ -23,7 +23,7 @@ test.each([undefined, 'majority'] as const)(
 
 test('a section that throws frees the lock, and its key is not that of a job', async () => {
   await using cluster = await settled({ nodes: 2 })
-  await cluster.complete(cluster.node('n1').claim('k'))
+  await cluster.complete(cluster.node('n1').claim('k', { ttlMs: 30_000 }))
   const failing = cluster.node('n1').lock('k', () => Promise.reject(new Error('no paper')))
   await expect(cluster.complete(failing)).rejects.toThrow('no paper')
   expect(
@@ -108,9 +108,13 @@ test.each(['n2', 'n3'])(
 
 test('a call that has first asked the voters names its whole time limit', async () => {
   await using cluster = await settled({ nodes: 2, delayMs: 10 })
-  const running = cluster.node('n1').once('k', recordedJob(cluster, [], 'n1', 2000))
+  const running = cluster
+    .node('n1')
+    .once('k', recordedJob(cluster, [], 'n1', 2000), { ttlMs: 3_600_000 })
   await cluster.run(500)
-  const late = cluster.node('n2').once('k', () => {}, { wait: true, timeoutMs: 1000 })
+  const late = cluster
+    .node('n2')
+    .once('k', () => {}, { ttlMs: 3_600_000, wait: true, timeoutMs: 1000 })
   await expect(cluster.complete(late)).rejects.toThrow('not within 1000 ms')
   await cluster.complete(running)
 })

@@ -98,10 +98,12 @@ describe('the key of a job', () => {
   test('stays taken if the job throws, and the call rejects with its error', async () => {
     const { cluster } = await OnceRig.make({ nodes: 3, seed: 11 })
     const fail = () => Promise.reject(new RangeError('no paper'))
-    await expect(cluster.complete(cluster.node('n1').once('report', fail))).rejects.toThrow(
-      'no paper',
-    )
-    const again = cluster.node('n2').once('report', () => expect.unreachable())
+    await expect(
+      cluster.complete(cluster.node('n1').once('report', fail, { ttlMs: 3_600_000 })),
+    ).rejects.toThrow('no paper')
+    const again = cluster
+      .node('n2')
+      .once('report', () => expect.unreachable(), { ttlMs: 3_600_000 })
     expect(await cluster.complete(again)).toEqual({ ran: false, by: 'n1' })
     await cluster.close()
   })
@@ -221,14 +223,14 @@ describe('a call that waits', () => {
   test('ends with its signal, and after its time', async () => {
     const { cluster } = await OnceRig.make({ nodes: 2, seed: 15 })
     const work = () => new Promise<void>((done) => cluster.after(50_000, done))
-    void cluster.node('n1').once('migrate', work)
+    void cluster.node('n1').once('migrate', work, { ttlMs: 3_600_000 })
     await cluster.run(3000)
     const node = cluster.node('n2')
-    const late = node.once('migrate', work, { wait: true, timeoutMs: 3000 })
+    const late = node.once('migrate', work, { ttlMs: 3_600_000, wait: true, timeoutMs: 3000 })
     await expect(cluster.complete(late)).rejects.toMatchObject({ code: 'HEARSAY_TIMEOUT' })
     const abort = new AbortController()
     cluster.after(3000, () => abort.abort(new Error('enough')))
-    const ended = node.once('migrate', work, { wait: true, signal: abort.signal })
+    const ended = node.once('migrate', work, { ttlMs: 3_600_000, wait: true, signal: abort.signal })
     await expect(cluster.complete(ended)).rejects.toThrow('enough')
     await cluster.close()
   })
@@ -242,7 +244,7 @@ describe('a call that waits', () => {
     for (const key of ['a', 'b', 'c', 'd'])
       cluster
         .node('n2')
-        .once(key, () => {}, { wait: true, timeoutMs: 20_000 })
+        .once(key, () => {}, { ttlMs: 3_600_000, wait: true, timeoutMs: 20_000 })
         .catch(({ code }) => codes.push(code))
     await cluster.run(40_000)
     expect(codes).toEqual(Array(4).fill('HEARSAY_TIMEOUT'))
@@ -258,7 +260,7 @@ describe('the signal of a run', () => {
       new Promise<void>((done) => {
         signal.addEventListener('abort', () => done(void reasons.push(signal.reason.code)))
       })
-    const run = cluster.node('n1').once('job', job)
+    const run = cluster.node('n1').once('job', job, { ttlMs: 3_600_000 })
     await cluster.run(3000)
     await cluster.complete(cluster.node('n1').leave())
     await cluster.complete(run)
@@ -276,7 +278,7 @@ describe('the signal of a run', () => {
           done()
         })
       })
-    const run = cluster.node('n1').once('job', job, { quorum: 'majority' })
+    const run = cluster.node('n1').once('job', job, { ttlMs: 3_600_000, quorum: 'majority' })
     await cluster.run(15_000)
     const cutMs = cluster.nowMs
     cluster.partition(['n1', 'n2'])
@@ -289,18 +291,23 @@ describe('the signal of a run', () => {
 test('a node that has left or closed runs nothing', async () => {
   const { cluster } = await OnceRig.make({ nodes: 2, seed: 18 })
   const node = cluster.node('n1')
-  const pending = expect(node.once('early', () => expect.unreachable())).rejects
+  const pending = expect(
+    node.once('early', () => expect.unreachable(), { ttlMs: 3_600_000 }),
+  ).rejects
   const left = pending.toMatchObject({ code: 'HEARSAY_LEFT' })
   await cluster.complete(node.leave())
   await left
-  await expect(node.claim('late')).rejects.toMatchObject({ code: 'HEARSAY_LEFT' })
+  await expect(node.claim('late', { ttlMs: 30_000 })).rejects.toMatchObject({
+    code: 'HEARSAY_LEFT',
+  })
   await cluster.close()
 })
 
 test('wrong arguments are refused, and limits hold', async () => {
   const { cluster } = await OnceRig.make({ nodes: 1, seed: 19 })
   const node = cluster.node('n1')
-  const claim = (key: unknown, options = {}) => cluster.complete(node.claim(key as string, options))
+  const claim = (key: unknown, options = {}) =>
+    cluster.complete(node.claim(key as string, { ttlMs: 30_000, ...options }))
   expect(await claim('k'.repeat(1024))).toBe(true)
   for (const key of ['', 7, 'k'.repeat(1025), 'k'.repeat(1_000_000)]) {
     await expect(claim(key)).rejects.toThrow('key: a string of 1 to 1024 characters')
@@ -313,6 +320,8 @@ test('wrong arguments are refused, and limits hold', async () => {
   for (const quorum of [0, 1.5, 'all']) {
     await expect(claim('k', { quorum })).rejects.toThrow('quorum: ')
   }
-  await expect(node.once('k', undefined as never)).rejects.toThrow('job: a function expected')
+  await expect(node.once('k', undefined as never, { ttlMs: 3_600_000 })).rejects.toThrow(
+    'job: a function expected',
+  )
   await cluster.close()
 })

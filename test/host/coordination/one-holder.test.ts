@@ -19,9 +19,10 @@ function holdAll(
   const { lock, once } = cluster.node(name)
   const job = recordedJob(cluster, runs, name)
   for (const key of KEYS)
-    (kind === 'lock' ? lock(key, job, { leaseMs }) : once(key, job, { leaseMs, wait: true })).catch(
-      ignore,
-    )
+    (kind === 'lock'
+      ? lock(key, job, { leaseMs })
+      : once(key, job, { ttlMs: 3_600_000, leaseMs, wait: true })
+    ).catch(ignore)
   return runs
 }
 
@@ -123,7 +124,9 @@ test('finished keys outlive the host of their runner and their voters', async ()
 test('a process repeats no job of its own after all voters have crashed', async () => {
   await using cluster = await settled({ nodes: 6, options })
   const runAll = () =>
-    cluster.complete(Promise.all(KEYS.map((key) => cluster.node('n1').once(key, ignore))))
+    cluster.complete(
+      Promise.all(KEYS.map((key) => cluster.node('n1').once(key, ignore, { ttlMs: 3_600_000 }))),
+    )
   await runAll()
   for (const name of cluster.names.slice(1)) cluster.kill(name)
   await cluster.run(30_000)
@@ -137,7 +140,7 @@ test.each([3, 4, 6])('one blocked member of %i delays no free lock, try or job',
   const calls = KEYS.flatMap((key) => [
     lock(key, ignore),
     lock(`try ${key}`, ignore, { timeoutMs: 0 }),
-    once(key, ignore),
+    once(key, ignore, { ttlMs: 3_600_000 }),
   ])
   const startMs = cluster.nowMs
   const endMs = await cluster.complete(Promise.all(calls).then(() => cluster.nowMs))
@@ -170,11 +173,13 @@ test('a free lock costs a question, an answer and a release for each of five sea
 test('a partition of 150 ms runs no job twice whose quorum is half of the members', async () => {
   await using cluster = await settled({ nodes: 4, options })
   await cluster.complete(
-    Promise.all(cluster.nodes.map(({ claim, name }) => claim(name, { quorum: 2 }))),
+    Promise.all(cluster.nodes.map(({ claim, name }) => claim(name, { ttlMs: 30_000, quorum: 2 }))),
   )
   await cluster.run(2000)
   cluster.partition(['n1', 'n2'], { healMs: 150 })
-  const claims = KEYS.flatMap((key) => cluster.nodes.map(({ claim }) => claim(key, { quorum: 2 })))
+  const claims = KEYS.flatMap((key) =>
+    cluster.nodes.map(({ claim }) => claim(key, { ttlMs: 30_000, quorum: 2 })),
+  )
   expect((await cluster.complete(Promise.all(claims))).filter(Boolean)).toHaveLength(KEYS.length)
 })
 
@@ -270,11 +275,11 @@ test('a late voter that still has the previous run of a job does not abort the n
   await using cluster = await settled({ nodes: 3, options })
   const { once } = cluster.node('n1')
   const runs: Run[] = []
-  await cluster.complete(once('first', ignore))
+  await cluster.complete(once('first', ignore, { ttlMs: 3_600_000 }))
   cluster.freeze('n3', 1600)
   await cluster.complete(once('job', ignore, { ttlMs: 1000 }))
   await cluster.run(1100)
-  void once('job', recordedJob(cluster, runs, 'n1'))
+  void once('job', recordedJob(cluster, runs, 'n1'), { ttlMs: 3_600_000 })
   await cluster.run(12_000)
   expect(running(runs)).toBe(1)
 })

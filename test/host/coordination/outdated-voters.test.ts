@@ -9,7 +9,7 @@ test('a newcomer that never knew a failed member runs its jobs when their leases
   const cluster = await settled({ nodes: 3 })
   const [lost, other, runs] = [cluster.node('n3'), cluster.node('n1'), [] as Run[]]
   for (const key of KEYS) {
-    lost.once(key, () => new Promise(() => {})).catch(() => {})
+    lost.once(key, () => new Promise(() => {}), { ttlMs: 3_600_000 }).catch(() => {})
     lost.singleton(key, () => {})
   }
   await cluster.complete(lost.acquire('lock'))
@@ -25,7 +25,9 @@ test('a newcomer that never knew a failed member runs its jobs when their leases
   await expect(cluster.complete(fresh.acquire('lock', { timeoutMs: 0 }))).rejects.toMatchObject({
     reason: 'busy',
   })
-  const results = await cluster.complete(Promise.all(KEYS.map((key) => fresh.once(key, () => {}))))
+  const results = await cluster.complete(
+    Promise.all(KEYS.map((key) => fresh.once(key, () => {}, { ttlMs: 3_600_000 }))),
+  )
   expect(results.filter(({ ran }) => !ran)).toEqual([])
   await cluster.run(1000)
   expect(runs).toHaveLength(KEYS.length)
@@ -46,7 +48,7 @@ test.each([400, 1500])(
             .then(({ ran }) => ran),
         ]),
       )
-    await cluster.complete(cluster.node('n1').claim('earlier'))
+    await cluster.complete(cluster.node('n1').claim('earlier', { ttlMs: 30_000 }))
     await cluster.run(1000)
     cluster.freeze('n3', blockMs)
     await take('n1')
@@ -87,7 +89,10 @@ test.each([4, 6])(
     for (const key of KEYS) {
       void cluster
         .node('n4')
-        .once(key, recordedJob(cluster, runs, 'n4', 240_000), { leaseMs: 180_000 })
+        .once(key, recordedJob(cluster, runs, 'n4', 240_000), {
+          ttlMs: 3_600_000,
+          leaseMs: 180_000,
+        })
       await cluster.run(9900)
     }
     for (const name of cluster.names.slice(0, nodes / 2)) cluster.crash(name)

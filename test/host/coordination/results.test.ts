@@ -38,17 +38,19 @@ test('a run that never begins makes a call wait, or reject', async () => {
   }))
   const { request } = tablesOf(cluster.node('n2')).host
   await cluster.complete(request('n1', 'hearsay:vote', { termId: '', requests }))
-  expect(await cluster.complete(once('k5000', () => {}))).toMatchObject({ ran: true })
-  await expect(cluster.complete(once('k500000', () => {}, { timeoutMs: 20_000 }))).rejects.toThrow(
-    'did not decide',
-  )
+  expect(await cluster.complete(once('k5000', () => {}, { ttlMs: 3_600_000 }))).toMatchObject({
+    ran: true,
+  })
+  await expect(
+    cluster.complete(once('k500000', () => {}, { ttlMs: 3_600_000, timeoutMs: 20_000 })),
+  ).rejects.toThrow('did not decide')
 })
 
 test('after a run that threw, a waiting call takes over', async () => {
   await using cluster = await settled({ nodes: 3 })
   const job = vi.fn(async () => {}).mockImplementationOnce(fail)
   const calls = cluster.nodes.map(({ once }) =>
-    once('k', job, { wait: true }).then(({ ran }) => ran, String),
+    once('k', job, { ttlMs: 3_600_000, wait: true }).then(({ ran }) => ran, String),
   )
   const results = await cluster.complete(Promise.all(calls), { withinMs: 200 })
   expect(results.sort()).toEqual(['Error: no database', false, true])
@@ -56,8 +58,8 @@ test('after a run that threw, a waiting call takes over', async () => {
 
 test('a waiting call rejects if the job threw in a call without wait', async () => {
   await using cluster = await settled({ nodes: 2 })
-  await cluster.complete(cluster.node('n1').once('k', fail).catch(String))
-  const waiting = cluster.node('n2').once('k', () => {}, { wait: true })
+  await cluster.complete(cluster.node('n1').once('k', fail, { ttlMs: 3_600_000 }).catch(String))
+  const waiting = cluster.node('n2').once('k', () => {}, { ttlMs: 3_600_000, wait: true })
   await expect(cluster.complete(waiting)).rejects.toMatchObject({ code: 'HEARSAY_JOB_FAILED' })
 })
 
@@ -65,7 +67,7 @@ test('a waiting call rejects if a leave interrupts its run, which counts as no s
   await using cluster = await settled({ nodes: 2 })
   const node = cluster.node('n1')
   const call = node
-    .once('k', recordedJob(cluster, [], 'n1'), { wait: true })
+    .once('k', recordedJob(cluster, [], 'n1'), { ttlMs: 3_600_000, wait: true })
     .catch((error) => error)
   await cluster.run(100)
   await cluster.complete(node.leave())
@@ -96,7 +98,7 @@ test('jobs without their majority reject, and appear in the log and in doctor un
   cluster.crash('n3')
   node.singleton('poller', () => {}, { quorum: 'majority' })
   await expect(
-    cluster.complete(node.claim('report 7', { quorum: 'majority' })),
+    cluster.complete(node.claim('report 7', { ttlMs: 30_000, quorum: 'majority' })),
   ).rejects.toMatchObject({ code: 'HEARSAY_NO_QUORUM' })
   await cluster.run(20_000)
   expect(lines.filter((line) => line.includes('lacks its quorum'))).toHaveLength(2)
@@ -106,19 +108,15 @@ test('jobs without their majority reject, and appear in the log and in doctor un
   expect(await findings()).toEqual([])
 })
 
-test('a misspelt option is named once, and the call works', async () => {
-  const lines: string[] = []
-  await using cluster = await settled({ nodes: 1, options: { logger: loggerTo(lines) } })
-  const { claim, once, query, topic } = cluster.node('n1')
-  for (const key of 'ab') await cluster.complete(claim(key, { qourum: 2 } as never))
-  await cluster.complete(once('k', () => {}, { ttl: 5 } as never))
-  await cluster.complete(Promise.resolve(query('q', '', { tag: {} } as never)))
-  await cluster.complete(topic('t').publish('', { timeout: 5 } as never))
-  expect(lines).toEqual(
-    [/qourum.*quorum/, /ttl.*mean ttlMs/, /mean tags/, /mean timeoutMs/].map((text) =>
-      expect.stringMatching(text),
-    ),
-  )
+test('a job or claim without ttlMs is refused, and leaves its key free', async () => {
+  await using cluster = await settled({ nodes: 1 })
+  const { claim, once } = cluster.node('n1')
+  for (const options of [undefined, {}, { ttlMs: undefined }] as never[]) {
+    await expect(claim('k', options)).rejects.toThrow('ttlMs: claim needs to know how long')
+    await expect(once('k', () => expect.unreachable(), options)).rejects.toThrow('ttlMs: once')
+  }
+  await expect(claim('k', { ttl: 5 } as never)).rejects.toThrow('did you mean ttlMs?')
+  expect(await cluster.complete(claim('k', { ttlMs: 1000 }))).toBe(true)
 })
 
 test.each([

@@ -18,7 +18,7 @@ export class OnceRig {
   }
 
   /** All running nodes ask in the same instant to run a job that takes so long. */
-  async all(key: string, options: OnceOptions = {}, tookMs = 0) {
+  async all(key: string, options: Partial<OnceOptions> = {}, tookMs = 0) {
     const asked = this.cluster.names.map((name) => this.ask(name, key, options, tookMs))
     return await this.cluster.complete(Promise.all(asked))
   }
@@ -34,7 +34,7 @@ export class OnceRig {
   async ask(
     name: string,
     key: string,
-    options: OnceOptions = {},
+    options: Partial<OnceOptions> = {},
     tookMs = 0,
   ): Promise<OnceResult<void> | false> {
     const job = async () => {
@@ -43,7 +43,7 @@ export class OnceRig {
     }
     return await this.cluster
       .node(name)
-      .once(key, job, options)
+      .once(key, job, { ttlMs: 3_600_000, ...options })
       .catch(() => false as const)
   }
 

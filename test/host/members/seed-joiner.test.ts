@@ -130,7 +130,7 @@ describe('seeds', () => {
     machine.rows.push({ ...row('a'), address: there, meta: hearsayMeta('7') })
     const { node, clock } = seeded(machine)
     let count = 0
-    void node.once('job', () => count++)
+    void node.once('job', () => count++, { ttlMs: 3_600_000 })
     for (let turn = 0; turn < 10; turn++) {
       await settled()
       clock.run(10)

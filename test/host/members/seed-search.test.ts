@@ -213,6 +213,6 @@ test.each([
   ['has no seeds', 0, []],
 ])('a single node that %s runs its first job after %d ms', async (_, atMs, seeds) => {
   const cluster = new FixedSeeds(seeds)
-  const job = cluster.start('a').once('job', () => cluster.time.nowMs)
+  const job = cluster.start('a').once('job', () => cluster.time.nowMs, { ttlMs: 3_600_000 })
   expect(await cluster.complete([job])).toMatchObject([{ value: expect.closeTo(atMs, -2) }])
 })

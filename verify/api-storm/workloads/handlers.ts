@@ -132,7 +132,7 @@ async function checkNoNewJob(world: World, run: Run): Promise<void> {
     hasRun = true
   }
   const moment = { what: `a job of ${run.id}`, atMs: world.nowMs }
-  await run.node.once(`late ${run.id}`, job).catch(() => {})
+  await run.node.once(`late ${run.id}`, job, { ttlMs: 3_600_000 }).catch(() => {})
   world.checkThat('leaving process begins no job', 'leave', moment, !hasRun, 'begins')
 }
 

@@ -75,7 +75,7 @@ async function ask({ key, kind, quorum }: LongRun, { node }: Run, job: () => unk
   try {
     if (kind === 'singleton') node.singleton(key, job, { quorum })
     else if (kind === 'lock') await node.lock(key, job, options)
-    else await node.once(key, job, { wait: true, ...options })
+    else await node.once(key, job, { ttlMs: 3_600_000, wait: true, ...options })
     return true
   } catch {
     return false

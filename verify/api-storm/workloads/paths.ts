@@ -187,7 +187,7 @@ class Rounds {
     )
     expect(
       'job avoids a broken path',
-      world.call(run, 'once', (id) => node.once(`path ${id}`, () => {})),
+      world.call(run, 'once', (id) => node.once(`path ${id}`, () => {}, { ttlMs: 3_600_000 })),
     )
   }
 

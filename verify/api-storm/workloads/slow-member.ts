@@ -116,8 +116,8 @@ class CallsBeside {
       time('write', 'set', (id) => node.state.map('beside').set(id, 1, { acks: 'majority' }))
       time('key', 'lock', (id) => node.lock(id, () => {}))
       time('key', 'lock', () => node.lock('beside', () => {}))
-      time('key', 'once', (id) => node.once(id, () => {}))
-      time('key', 'claim', (id) => node.claim(id))
+      time('key', 'once', (id) => node.once(id, () => {}, { ttlMs: 3_600_000 }))
+      time('key', 'claim', (id) => node.claim(id, { ttlMs: 30_000 }))
     }
     this.#logins.push(world.call(run, 'hit', () => this.#login(run, this.#logins.length)))
   }

@@ -26,7 +26,11 @@ export const starts: MakeWorkload = (world, random) => {
   const grants: Call<unknown>[] = []
   const probes: Call<unknown>[] = []
   const take = (run: Run, kind: 'lock' | 'once') =>
-    world.call<unknown>(run, `free ${kind}`, (id) => run.node[kind](`free ${id}`, () => {}))
+    world.call<unknown>(run, `free ${kind}`, (id) =>
+      kind === 'lock'
+        ? run.node.lock(`free ${id}`, () => {})
+        : run.node.once(`free ${id}`, () => {}, { ttlMs: 3_600_000 }),
+    )
 
   async function probe(run: Run, afterMs: number): Promise<void> {
     await world.sleep(run, afterMs)

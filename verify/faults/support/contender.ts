@@ -42,5 +42,5 @@ void repeat(() =>
 )
 void repeat(() => {
   const second = Math.floor(Date.now() / 1000)
-  return node.once(`bill ${second}`, () => print('job', second))
+  return node.once(`bill ${second}`, () => print('job', second), { ttlMs: 3_600_000 })
 })

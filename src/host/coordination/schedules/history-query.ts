@@ -38,8 +38,8 @@ export class HistoryQuery {
   }
 
   #read(job: string, options: Waiting): Promise<JobHistory | undefined> {
-    const { clock, logger, ready } = this.#host
-    checkOptions('jobHistory', options, logger)
+    const { clock, ready } = this.#host
+    checkOptions('jobHistory', options)
     const { signal, timeoutMs = READ_MS } = options
     let isJoined = false
     return wait({

@@ -12,6 +12,7 @@ import type { Payload } from '../../api/state-api.ts'
 import { checkFunction, checkName, checkWaiting } from '../../base/arguments.ts'
 import type { Listeners } from '../../base/async/listeners.ts'
 import { namedError } from '../../base/named-error.ts'
+import { checkNames } from '../../base/option-names.ts'
 import { payloadView } from '../../base/payload.ts'
 import { isUnsupported, reasonOf } from '../../network/links/errors.ts'
 import { type Parcel, sizeOf } from '../../network/links/parcel.ts'
@@ -185,7 +186,7 @@ export class Channels {
     options: MessageOptions,
     roomBytes = 0,
   ): Parcel {
-    this.#warnings.unknownOptions('send or publish', options)
+    checkNames('send or publish', options)
     const typed = format?.encode(message)
     if (typed !== undefined && this.#kind === KIND.topic)
       format?.checkPublished(message, typed, this.#hearersByName.get(name))

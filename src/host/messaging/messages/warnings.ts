@@ -3,7 +3,6 @@
 import type { Message } from '../../api/messages-api.ts'
 import type { Logger } from '../../api/node-api.ts'
 import type { Clock } from '../../base/clock.ts'
-import { warnOfNames } from '../../base/option-names.ts'
 import { warnEachMinute, warnOnce } from '../../base/warning-limit.ts'
 import type { Faults } from '../../reports/faults/faults.ts'
 
@@ -53,10 +52,6 @@ export class MessageWarnings {
   /** Warns once for each topic. */
   failsAfterJson(subject: string, problem: string): void {
     warnOnce(this.#parts.logger, { subject, problem }, AFTER_JSON, subject)
-  }
-
-  unknownOptions(call: Parameters<typeof warnOfNames>[0], options: object): void {
-    warnOfNames(call, options, this.#parts.logger)
   }
 
   warn(kind: keyof typeof TEXT, fields: Readonly<Record<string, string>>): void {

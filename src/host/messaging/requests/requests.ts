@@ -13,6 +13,7 @@ import type { Waiting } from '../../api/waiting-api.ts'
 import { checkFunction, checkWaiting } from '../../base/arguments.ts'
 import { exactJson } from '../../base/json.ts'
 import { namedError } from '../../base/named-error.ts'
+import { checkNames } from '../../base/option-names.ts'
 import { isInternal, OWN_PREFIX } from '../../base/reserved-names.ts'
 import { notTaken, reasonOf } from '../../network/links/errors.ts'
 import { UNAWAITED_URGENT } from '../../network/links/outgoing.ts'
@@ -118,7 +119,7 @@ export class Requests {
     options: RequestOptions,
     call: 'request' | 'query' = 'query',
   ): Question {
-    this.#parts.warnings.unknownOptions(call, options)
+    checkNames(call, options)
     const name = wireName(given)
     const { format, answerFormat } = this.#formatsOf(name, options)
     const payload = encodeWith(format, value, this.#parts.warnings)

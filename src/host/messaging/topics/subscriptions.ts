@@ -9,6 +9,7 @@ import { type Budget, COST_BYTES } from '../../base/budget.ts'
 import type { Clock } from '../../base/clock.ts'
 import { Deadline, NEVER } from '../../base/deadline.ts'
 import { namedError } from '../../base/named-error.ts'
+import { checkNames } from '../../base/option-names.ts'
 import { type NodeLimits, tableBudget, whyFull } from '../../network/links/limits.ts'
 import type { Channels, Hear, Opened } from '../channels/channels.ts'
 import type { JoinGate } from '../messages/join-gate.ts'
@@ -139,7 +140,7 @@ export class Subscriptions {
     const { signal } = options
     checkFunction('listener', listener)
     checkWaiting({ signal })
-    this.#parts.warnings.unknownOptions('subscribe with a listener', options)
+    checkNames('subscribe with a listener', options)
     if (signal === undefined) return await this.listen(opened, listener)
     if (signal.aborted) return () => {}
     const stop = await this.listen(opened, (message) => signal.aborted || listener(message))

@@ -16,6 +16,7 @@ import type { Waiting } from '../../api/waiting-api.ts'
 import { checkWaiting, configError, isObject, show } from '../../base/arguments.ts'
 import { remaining, waitAtMost } from '../../base/async/waiting.ts'
 import { CallTable } from '../../base/call-table.ts'
+import { checkNames } from '../../base/option-names.ts'
 import { nameText, payloadBytes } from '../../base/payload.ts'
 import { throwIfAborted } from '../../base/signals.ts'
 import type { Links } from '../../network/links/links.ts'
@@ -251,7 +252,7 @@ export class Topics {
 
   async #subscribers(topic: string, options: Waiting = {}): Promise<readonly string[]> {
     checkWaiting(options)
-    this.#parts.warnings.unknownOptions('subscribers', options)
+    checkNames('subscribers', options)
     const { channels, clock, gate, selfName } = this.#parts
     const rest = remaining(clock, { ...options, timeoutMs: options.timeoutMs ?? ANSWER_WITHIN_MS })
     if (!gate.isOpen) await waitAtMost(clock, rest(), gate.opened)

@@ -141,9 +141,9 @@ test('a client that returns receives what it missed', {
   assert.deepEqual([client.recovered, events.map(([text]) => text)], [true, ['missed']])
 })
 
-test('an option without effect, and a second server on a node, cause warnings', async (t) => {
-  const adapter = socketIoAdapter(nodes[0], { key: 'twice', parser: {} })
-  assert.match(await nextWarning(), /socketIoAdapter ignores some options: parser/)
+test('an option without effect is refused, and a second server on a node causes a warning', async (t) => {
+  const adapter = socketIoAdapter(nodes[0], { key: 'twice' })
+  assert.throws(() => socketIoAdapter(nodes[0], { parser: {} }), /parser: unknown option/)
   await chatServer(t, { adapter })
   const [warning] = await Promise.all([nextWarning(), chatServer(t, { adapter })])
   assert.match(warning, /two adapters on one node/)

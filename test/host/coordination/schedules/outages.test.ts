@@ -11,7 +11,9 @@ async function loggingRig(options: ScheduleOptions = {}, plan: Partial<SimCluste
   const lines: string[] = []
   const logging = { logger: loggerTo(lines), livesOn: true }
   const rig = await scheduledRig({ nodes: 3, seeds: 'fixed', options: logging, ...plan }, options)
-  await rig.cluster.complete(rig.cluster.node('n1').claim('the council is founded'))
+  await rig.cluster.complete(
+    rig.cluster.node('n1').claim('the council is founded', { ttlMs: 30_000 }),
+  )
   const said = (text: string) => lines.filter((line) => line.includes(text))
   const others = () => rig.cluster.nodes.filter((node) => node !== rig.runner())
   const stall = (healMs: number) => {
@@ -66,7 +68,7 @@ test.each([{}, { takeOver: true }])(
     // The keys of the runs seem to be another council's, since they end at once.
     for (const node of cluster.nodes) {
       const { once } = node
-      vi.spyOn(node, 'once').mockImplementation(async (key, job, terms = {}) => {
+      vi.spyOn(node, 'once').mockImplementation(async (key, job, terms) => {
         if (node.name === 'n1') await new Promise<void>((done) => cluster.after(20_000, done))
         return once(key, job, Object.assign({}, terms, { ttlMs: 1 }))
       })
@@ -163,7 +165,7 @@ test('a member that leaves while its start is counted leaves the run to another'
   for (let afterMs = 0; afterMs <= 80; afterMs += 5) {
     const { cluster } = await historyRig({ nodes: 3, delayMs: 5 })
     const leaver = cluster.node('n1')
-    await cluster.complete(leaver.claim('the council is founded'))
+    await cluster.complete(leaver.claim('the council is founded', { ttlMs: 30_000 }))
     let isLeaving = false
     const begunAfterLeave: boolean[] = []
     const tick = (name: string) => {
@@ -183,8 +185,11 @@ test('a member that leaves while its start is counted leaves the run to another'
 test('a member that owns keys begins no job while leave() calls its listeners', async () => {
   const { cluster } = await historyRig({ nodes: 1 })
   const node = cluster.node('n1')
-  await cluster.complete(node.claim('the council is founded'))
+  await cluster.complete(node.claim('the council is founded', { ttlMs: 30_000 }))
   node.owner('document')
-  const [leaving, job] = [node.leave(), node.claim('invoices').catch((error) => error.code)]
+  const [leaving, job] = [
+    node.leave(),
+    node.claim('invoices', { ttlMs: 30_000 }).catch((error) => error.code),
+  ]
   expect((await cluster.complete(Promise.all([job, leaving])))[0]).toBe('HEARSAY_LEFT')
 })

@@ -161,7 +161,9 @@ describe.each(Object.entries(FAULTS))('a cluster under %s', (_, fault) => {
     const ran: number[] = []
     await throughout(cluster, fault, (i) => {
       const run = () => void ran.push(i)
-      const asking = cluster.nodes.map((node) => node.once(`job ${i}`, run, { quorum: 'majority' }))
+      const asking = cluster.nodes.map((node) =>
+        node.once(`job ${i}`, run, { ttlMs: 3_600_000, quorum: 'majority' }),
+      )
       return Promise.allSettled(asking)
     })
     expect(ran).toHaveLength(new Set(ran).size)

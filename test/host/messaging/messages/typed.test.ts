@@ -289,10 +289,8 @@ describe('a loop over a subscription', () => {
   )
 })
 
-test('once with the kind of an event as its key runs the job, and warns once', async () => {
+test('once as a listener of an event is refused, and names the right call', async () => {
   await using cluster = await start()
-  for (const key of ['member-join', 'member-join', 'migrate'])
-    await cluster.complete(cluster.a.once(key, () => cluster.heard.push(key)))
-  expect(cluster.heard).toEqual(['member-join', 'migrate'])
-  expect(cluster.warnings).toEqual([expect.stringContaining("use on('member-join', fn)")])
+  const listen = cluster.a.once('member-join', () => expect.unreachable(), undefined as never)
+  await expect(listen).rejects.toThrow("use on('member-join', fn)")
 })

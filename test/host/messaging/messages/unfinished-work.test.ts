@@ -7,7 +7,7 @@ import { simCluster } from '../../../../src/testing/index.ts'
 async function leaveBesideBlockedNewcomer(nodes: number, work = (_node: HearsayNode) => {}) {
   await using cluster = await simCluster({ nodes, options: { logger: false } })
   const node = cluster.node('n1')
-  await cluster.complete(node.once('migrate', () => {}))
+  await cluster.complete(node.once('migrate', () => {}, { ttlMs: 3_600_000 }))
   await cluster.start('new')
   await cluster.run(50)
   cluster.freeze('new', 8000)
@@ -34,7 +34,7 @@ test('the keys of jobs are reported if only that member could have taken them', 
 
 test('keys that one member has taken are not reported, and reach the newcomers that blocked', async () => {
   await using cluster = await simCluster({ nodes: 2, options: { logger: false } })
-  await cluster.complete(cluster.node('n1').claim('migrate'))
+  await cluster.complete(cluster.node('n1').claim('migrate', { ttlMs: 30_000 }))
   const newcomers = ['new1', 'new2', 'new3']
   for (const name of newcomers) await cluster.start(name)
   await cluster.run(50)
@@ -47,5 +47,7 @@ test('keys that one member has taken are not reported, and reach the newcomers t
   for (const name of newcomers) cluster.busy(name, 0)
   await cluster.run(10_000)
   cluster.kill('n2')
-  expect(await cluster.complete(cluster.node('new1').claim('migrate'))).toBe(false)
+  expect(await cluster.complete(cluster.node('new1').claim('migrate', { ttlMs: 30_000 }))).toBe(
+    false,
+  )
 })

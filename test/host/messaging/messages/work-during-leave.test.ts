@@ -36,7 +36,8 @@ const BEGIN = {
     return caller.request(server.name, 'order')
   },
   section: (server: Node, _: Node, work: () => Promise<void>) => server.lock('outer', work),
-  job: (server: Node, _: Node, work: () => Promise<void>) => server.once('job', work),
+  job: (server: Node, _: Node, work: () => Promise<void>) =>
+    server.once('job', work, { ttlMs: 3_600_000 }),
 }
 
 test.for(
@@ -111,7 +112,9 @@ test('the last member with a handler answers a request that is under way when it
 test('a handler on a node that leaves begins no job', async () => {
   await using cluster = await settled()
   const server = cluster.node('n2')
-  server.onRequest('start', () => sleep(cluster, 100).then(() => server.once('job', () => {})))
+  server.onRequest('start', () =>
+    sleep(cluster, 100).then(() => server.once('job', () => {}, { ttlMs: 3_600_000 })),
+  )
   const result = outcome(cluster.node('n1').request('n2', 'start'))
   await cluster.run(20)
   await cluster.complete(server.leave())
@@ -188,7 +191,7 @@ test.for([800, 2000])(
     await using cluster = await settled()
     const [caller, server] = [cluster.node('n1'), cluster.node('n2')]
     server.onRequest('render', () => sleep(cluster, workMs))
-    void server.once('report', () => new Promise(() => {}))
+    void server.once('report', () => new Promise(() => {}), { ttlMs: 3_600_000 })
     await cluster.run(100)
     void server.leave()
     const results: Promise<string>[] = []

@@ -52,7 +52,7 @@ describe.each<[string, string, (cluster: SimCluster) => void]>([
     await cluster.run(3000)
     expect(await slowestMs(() => n1.request({}, 'who'))).toBeLessThan(100)
     expect(await slowestMs((key) => n1.lock(key, () => {}))).toBeLessThan(100)
-    expect(await slowestMs((key) => n1.once(key, () => {}))).toBeLessThan(100)
+    expect(await slowestMs((key) => n1.once(key, () => {}, { ttlMs: 3_600_000 }))).toBeLessThan(100)
     await cluster.run(15_000)
     expect(await slowestMs((key) => n1.request({ key }, 'who'))).toBeLessThan(100)
     const lines = cluster.warnings.filter(({ from }) => from === 'n1')
@@ -157,7 +157,7 @@ test('a member without TCP runs no job, and gets no lock, beside the others', as
   const ran: string[] = []
   const calls = ['n1', 'n2'].flatMap((name) => {
     const [node, run] = [cluster.node(name), () => void ran.push(name)]
-    return [node.once('report', run), node.lock('order', run)]
+    return [node.once('report', run, { ttlMs: 3_600_000 }), node.lock('order', run)]
   })
   await cluster.complete(Promise.allSettled(calls), { withinMs: 90_000 })
   expect(ran).toEqual(['n1', 'n1'])

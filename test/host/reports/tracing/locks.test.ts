@@ -86,9 +86,11 @@ test('a slow section of a leaving node keeps only itself out', async () => {
 
 test('only the member that runs a job has its span, and the others name that member', async () => {
   await using rig = await traced()
-  const ran = await rig.checkout(() => rig.web.once('bill 2030-01', () => rig.sdk.active()))
-  await rig.checkout(() => rig.worker.once('bill 2030-01', nothing))
-  await rig.checkout(() => rig.worker.once('restock', soldOut).catch(nothing))
+  const ran = await rig.checkout(() =>
+    rig.web.once('bill 2030-01', () => rig.sdk.active(), { ttlMs: 3_600_000 }),
+  )
+  await rig.checkout(() => rig.worker.once('bill 2030-01', nothing, { ttlMs: 3_600_000 }))
+  await rig.checkout(() => rig.worker.once('restock', soldOut, { ttlMs: 3_600_000 }).catch(nothing))
   expect(ran).toMatchObject({ value: 'job bill *' })
   expect(rig.sdk.tree()).toEqual([
     'checkout > once bill *',
@@ -105,10 +107,10 @@ test('only the member that runs a job has its span, and the others name that mem
 
 test('a job that never takes its signal still counts as finished during a leave', async () => {
   await using rig = await traced()
-  const billing = rig.web.once('bill', () => rig.pause(2000))
+  const billing = rig.web.once('bill', () => rig.pause(2000), { ttlMs: 3_600_000 })
   await rig.cluster.run(1000)
   await rig.cluster.complete(Promise.all([rig.web.leave(), billing]))
-  expect(await rig.checkout(() => rig.worker.once('bill', nothing))).toEqual({
+  expect(await rig.checkout(() => rig.worker.once('bill', nothing, { ttlMs: 3_600_000 }))).toEqual({
     ran: false,
     by: 'n1',
   })

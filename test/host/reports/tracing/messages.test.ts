@@ -193,7 +193,7 @@ test('the own traffic of hearsay and its adapters makes no spans', async () => {
   await using rig = await traced()
   await rig.checkout(async () => {
     await rig.web.state.map('flags').set('sale', true, { acks: 'all' })
-    await rig.web.claim('cleanup')
+    await rig.web.claim('cleanup', { ttlMs: 30_000 })
     await rig.web.holder('import')
     await rig.web.request('n2', 'next:digest').catch(nothing)
     await graphqlPubSub(rig.worker).subscribe('*', nothing, { pattern: true })

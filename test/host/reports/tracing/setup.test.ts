@@ -54,7 +54,7 @@ test.each(['start', 'end', 'inject', 'extract'] as const)(
       await web.channel('cache').send('n2', 'drop'),
       await web.lock('stock', () => 'locked'),
       await (await web.acquire('stock')).release(),
-      (await web.once('bill', nothing)).ran,
+      (await web.once('bill', nothing, { ttlMs: 3_600_000 })).ran,
     ])
     expect([...results, heard]).toEqual([3, 1, undefined, 'locked', undefined, true, 1])
   },

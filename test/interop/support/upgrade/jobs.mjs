@@ -77,7 +77,8 @@ export async function start(terms) {
     },
     isAtWork: () => [journal.ticks, journal.holds, journal.majorityHolds].every((one) => one[1]),
     runEach: (keys) => {
-      const run = (key, at) => node.once(key, () => {}, { ...SHORT, ...(at % 2 ? MAJORITY : {}) })
+      const run = (key, at) =>
+        node.once(key, () => {}, { ttlMs: 3_600_000, ...SHORT, ...(at % 2 ? MAJORITY : {}) })
       return Promise.all(keys.map((key, at) => run(key, at).then(({ ran }) => ran, String)))
     },
     tryLock: () => hold('stock', journal.holds).then(() => 'granted', String),
