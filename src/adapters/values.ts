@@ -3,10 +3,8 @@
 
 import { types } from 'node:util'
 import { LOST_MESSAGE, losesMessage } from '../host/base/json.ts'
-import { namedMessageOf } from '../host/base/thrown.ts'
-import { mayWarn, ONCE } from '../host/base/warning-limit.ts'
+import { configError } from '../host/base/texts.ts'
 import { type TypeName, VALUE_TYPES } from './value-types.ts'
-import { warn } from './warn.ts'
 
 type Path = readonly (string | number)[]
 
@@ -21,6 +19,7 @@ type Typed = readonly [path: Path, type: TypeName, texts: readonly string[]]
 /** A walk through a value, and what it has found. */
 interface Walk {
   readonly kept: readonly TypeName[]
+  readonly refusesErrors: boolean
   readonly path: (string | number)[]
   readonly chunks: Uint8Array[]
   readonly chunkPaths: ChunkPath[]
@@ -30,8 +29,12 @@ interface Walk {
 const LENGTH_BYTES = 4
 
 /** Like JSON, it leaves out functions, calls `toJSON`, and throws for cycles and `bigint`s. */
-export function packValue(value: unknown, kept: readonly TypeName[] = []): Uint8Array {
-  const walk: Walk = { kept, path: [], chunks: [], chunkPaths: [], typed: [] }
+export function packValue(
+  value: unknown,
+  kept: readonly TypeName[] = [],
+  refusesErrors = false,
+): Uint8Array {
+  const walk: Walk = { kept, refusesErrors, path: [], chunks: [], chunkPaths: [], typed: [] }
   const head = Buffer.from(JSON.stringify([plainOf(value, walk) ?? null, ...walk.chunkPaths]))
   const length = Buffer.alloc(LENGTH_BYTES)
   length.writeUInt32BE(head.length)
@@ -75,7 +78,8 @@ function plainOf(original: unknown, walk: Walk): unknown {
     walk.chunkPaths.push({ path: [...walk.path], size: bytes.length })
     return null
   }
-  if (!walk.kept.includes('error') && losesMessage(value)) warnOfLostMessage(value)
+  if (walk.refusesErrors && losesMessage(value))
+    throw configError(`${['payload', ...walk.path].join('.')}: ${LOST_MESSAGE}`)
   const copy = Array.isArray(value) ? [] : Object.create(null)
   for (const key of Array.isArray(value) ? value.keys() : Object.keys(value)) {
     walk.path.push(key)
@@ -83,11 +87,6 @@ function plainOf(original: unknown, walk: Walk): unknown {
     walk.path.pop()
   }
   return copy
-}
-
-function warnOfLostMessage(error: object): void {
-  if (mayWarn(process, 'lost message', '', 0, ONCE))
-    warn(LOST_MESSAGE, `the error was ${namedMessageOf(error)}`)
 }
 
 function jsonOf(value: unknown, key: string | number = ''): unknown {

@@ -29,7 +29,7 @@ import { trimList } from './base/lists.ts'
 import { namedError } from './base/named-error.ts'
 import { checkNames, checkOptions } from './base/option-names.ts'
 import { payloadBytes } from './base/payload.ts'
-import { isInternal, warnOfReserved } from './base/reserved-names.ts'
+import { isInternal, isInternalUse, reservedError } from './base/reserved-names.ts'
 import { plainConfig } from './config-view.ts'
 import { TABLES, type Tables } from './coordination/hand-over/tables.ts'
 import { OPEN_RUNS, type OpenRuns } from './coordination/schedules/open-runs.ts'
@@ -114,9 +114,9 @@ class Hearsay implements Node {
     this.request = messenger.request
     this.query = messenger.query
     this.onRequest = (name, answer, type) => {
-      const stop = messenger.onRequest(name, answer, type)
-      if (isInternal(name)) warnOfReserved(logger, 'handler', name, type)
-      return stop
+      if (typeof name === 'string' && isInternal(name) && !isInternalUse(type))
+        throw reservedError('handler', name)
+      return messenger.onRequest(name, answer, type)
     }
     this.remove = new Removal({
       onRequest: messenger.onRequest,
@@ -220,11 +220,12 @@ class Hearsay implements Node {
     checkName('name', name)
     const coalesce = readFlag('coalesce', options)
     checkNames('broadcast', options)
-    if (INTERNAL_EVENTS.includes(name)) warnOfReserved(this.#parts.logger, 'event', name, options)
+    if (INTERNAL_EVENTS.includes(name) && !isInternalUse(options))
+      throw reservedError('event', name)
     try {
       return await this.#parts.broadcasting.broadcast({
         name,
-        payload: payloadBytes(payload, this.#parts.logger),
+        payload: payloadBytes(payload),
         coalesce,
       })
     } catch (error) {

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { freePorts } from '../../src/agent/demo/members.ts'
 import { metricWords } from '../../src/agent/metrics/table.ts'
+import { AS_INTERNAL } from '../../src/host/base/reserved-names.ts'
 import { KEY_STORAGE_REQUEST } from '../../src/host/members/keys/key-storage.ts'
 import { createNode } from '../../src/index.ts'
 import { HAS_FILE_MODES } from '../systems.ts'
@@ -154,7 +155,7 @@ test('keys rotate names the members that cannot store the key, and what to updat
     await using careful = await createNode({ name: 'careful', ...options })
     careful.keys.onChange(() => {})
     await using mute = await createNode({ name: 'mute', ...options })
-    const removeHandler = mute.onRequest(KEY_STORAGE_REQUEST, () => '')
+    const removeHandler = mute.onRequest(KEY_STORAGE_REQUEST, () => '', AS_INTERNAL)
     removeHandler()
     await ann.ask('members --expect 4 -q')
 

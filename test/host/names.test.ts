@@ -59,10 +59,12 @@ describe('a reserved name', () => {
     ['hearsay:once', handler],
     ['hearsay:limit-changes', handler],
     ['hearsay limits', handler],
-  ])('such as %s is accepted, with one warning', async (name, use) => {
+  ])('such as %s is refused', async (name, use) => {
     await using cluster = await three()
-    for (const _ of [1, 2]) await cluster.complete(Promise.resolve(use(cluster.a, name)))
-    expect(cluster.lines.filter((line) => line.includes(name))).toHaveLength(1)
+    await expect(cluster.complete((async () => use(cluster.a, name))())).rejects.toMatchObject({
+      code: 'HEARSAY_CONFIG',
+      message: expect.stringContaining(name),
+    })
   })
 
   test.each(['lock', 'singleton'])('of a %s is refused as a job key', async (kind) => {
@@ -71,10 +73,21 @@ describe('a reserved name', () => {
     await expect(claim).rejects.toThrow('is the key of a lock or singleton')
   })
 
-  test('causes no warning in an adapter, or in an event that arrives', async () => {
+  test('is accepted in an adapter, and in an event that arrives', async () => {
     await using cluster = await three()
     await cluster.complete(expressStore(cluster.a, 'api').increment('client'))
     await cluster.complete(cluster.a.broadcast('hearsay:news'))
     expect(cluster.lines).toEqual([])
   })
+})
+
+test('a second handler of one name is refused until the first has been removed', async () => {
+  await using cluster = await three()
+  const ask = async () => (await cluster.complete(cluster.b.request('n1', 'price'))).text
+  const stop = cluster.a.onRequest('price', () => 'first')
+  expect(() => cluster.a.onRequest('price', () => 'second')).toThrow(/has one with that name/)
+  expect(await ask()).toBe('first')
+  stop()
+  cluster.a.onRequest('price', () => 'second')
+  expect(await ask()).toBe('second')
 })

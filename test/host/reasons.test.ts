@@ -1,7 +1,9 @@
 // Failures keep their reason: thrown values that are no plain `Error`, and errors inside values.
 
-import { describe, expect, test, vi } from 'vitest'
-import { packValue } from '../../src/adapters/values.ts'
+import { describe, expect, test } from 'vitest'
+import { encodeEvent } from '../../src/adapters/graphql/events.ts'
+import { packMessage, TYPE } from '../../src/adapters/socketio/messages.ts'
+import { unpackValue } from '../../src/adapters/values.ts'
 import type { Node } from '../../src/host/api/node-api.ts'
 import { codecs } from '../../src/host/base/codecs.ts'
 import { messageOf } from '../../src/host/base/thrown.ts'
@@ -101,38 +103,33 @@ describe('an error inside a value', () => {
     presence: (node, value) => node.presence('jobs').track('ann', value),
   }
 
-  async function linesAfter(send: Send, value: unknown): Promise<readonly string[]> {
+  async function outcomeOf(send: Send, value: unknown): Promise<string> {
     await using cluster = await pair()
-    cluster.b.onRequest('take', () => '')
-    cluster.b.channel('results').on(() => {})
-    for (const _ of [1, 2]) await cluster.complete(Promise.resolve(send(cluster.a, value as never)))
-    return [...cluster.lines]
+    const sending = (async () => send(cluster.a, value as never))()
+    return await cluster.complete(sending).then(() => 'sent', String)
   }
 
-  test.each(Object.entries(SENDS))('causes one warning in: %s', async (_, send) => {
-    expect(await linesAfter(send, [{ reason: declined }])).toEqual([
-      expect.stringMatching(/JSON leaves out its message.*the card was declined/),
-    ])
-  })
-
-  test('is sent without its message', async () => {
-    await using cluster = await pair()
-    await cluster.a.state.map('jobs').set('last', [declined])
-    expect(cluster.a.state.map('jobs').get('last')).toEqual([{ code: 'DECLINED' }])
+  test.each(Object.entries(SENDS))('is refused in: %s', async (_, send) => {
+    expect(await outcomeOf(send, [{ reason: declined }])).toContain(
+      '[0].reason: JSON leaves out the message of an Error',
+    )
   })
 
   test.each([
     ['a toJSON', Object.assign(new Error('full'), { toJSON: () => 'full' })],
     ['its message among its fields', Object.assign(new Error(), { message: 'full' })],
-  ])('causes no warning if it has %s', async (_, error) => {
-    expect(await linesAfter(answer, [error])).toEqual([])
+  ])('is sent if it has %s', async (_, error) => {
+    expect(await outcomeOf(answer, [error])).toBe('sent')
   })
 
-  test('causes one warning of the process in adapters that do not keep errors', () => {
-    using warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
-    packValue([declined], ['error'])
-    expect(warn).not.toHaveBeenCalled()
-    for (const _ of [1, 2]) packValue([declined])
-    expect(warn.mock.calls).toEqual([[expect.stringContaining('the card was declined')]])
+  test('is refused in an event of GraphQL', () => {
+    expect(() => encodeEvent({ reason: declined }, {})).toThrow('payload.reason: JSON leaves out')
+  })
+
+  test('keeps its message between servers of Socket.IO', () => {
+    const message = { type: TYPE.serverAck, nsp: '/', data: { packet: declined } }
+    expect(unpackValue(packMessage(message))).toMatchObject({
+      data: { packet: { message: 'the card was declined', code: 'DECLINED' } },
+    })
   })
 })

@@ -167,7 +167,7 @@ function questions(node: Node): Act {
     node.setTags({ peer }),
     node.views(),
     node.investigate(peer),
-    node.broadcast('hearsay:trace').then(({ id }) => node.coverage(id)),
+    node.broadcast('traced').then(({ id }) => node.coverage(id)),
     node.keys.list(),
     surveyOf(node, '', {}),
   ]

@@ -8,7 +8,8 @@ import type { GraphqlOptions } from './api.ts'
 const SERIALIZED = 0xff
 
 export function encodeEvent(payload: unknown, { serializer }: GraphqlOptions): Uint8Array {
-  if (!serializer) return packValue(payload)
+  // GraphQL would take an error that keeps its type for the failure of its field.
+  if (!serializer) return packValue(payload, [], true)
   return Buffer.concat([Buffer.of(SERIALIZED), Buffer.from(serializer(payload))])
 }
 

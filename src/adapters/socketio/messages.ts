@@ -46,10 +46,10 @@ export interface ServerMessage {
   readonly data: Data
 }
 
-/** The Redis adapter uses MessagePack for packets to and from clients, and JSON for the rest. */
+/** The Redis adapter uses MessagePack for packets to and from clients, and JSON for the rest. There, errors keep their messages too. */
 export function packMessage(message: ServerMessage): Uint8Array {
   const isPacket = message.type === TYPE.broadcast || message.type === TYPE.clientAck
-  return packValue(message, isPacket ? ['date', 'number'] : [])
+  return packValue(message, isPacket ? ['date', 'number'] : ['error'])
 }
 
 export function selectionOf({ rooms, except, flags = {} }: BroadcastOptions): Selection {

@@ -268,7 +268,7 @@ export interface NodeMessages {
   ) => Query<TypedMessage<Answer>>
   /**
    * Answers requests of this name with what the function returns. Returns a function that ends it. Each name has one
-   * function; another one replaces it. The `signal` of a request aborts when its caller no longer waits.
+   * function; a second one is refused. The `signal` of a request aborts when its caller no longer waits.
    * @example
    * const stop = node.onRequest('version', () => '1.2.3')
    * stop()

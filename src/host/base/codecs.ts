@@ -2,7 +2,6 @@
 // have its own codec. Decoding may throw, because other nodes wrote the bytes; the callers handle
 // that.
 
-import type { Logger } from '../api/node-api.ts'
 import type { Codec } from '../api/shared-api.ts'
 import { ofProcess } from './copies.ts'
 import { exactJson } from './json.ts'
@@ -99,15 +98,10 @@ export function codecOf<T>(codec: Codec<T> | undefined): Codec<T> {
   )
 }
 
-/**
- * Returns the same codec, but checks that it encodes to bytes. Other results would enter the core.
- * The logger gets the warnings of the built-in JSON.
- */
-export function checkedCodec<T>(codec: Codec<T>, logger?: Logger): Codec<T> {
-  const isJson = codec.encode === json().encode
+/** Returns the same codec, but checks that it encodes to bytes. Other results would enter the core. */
+export function checkedCodec<T>(codec: Codec<T>): Codec<T> {
   return {
     encode(value) {
-      if (isJson) return encoder.encode(exactJson('value', value, logger))
       const encoded: unknown = codec.encode(value)
       if (encoded instanceof Uint8Array) return encoded
       const hint = encoded instanceof Promise ? '; it cannot be async' : ''

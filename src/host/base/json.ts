@@ -1,27 +1,24 @@
 // Writes shared values as JSON, and refuses values that JSON would change silently. NaN would come
-// back as null, a function would be missing, and a Map would be empty. The error names the place
-// and the remedy. Properties that are undefined are left out, as usual. -0 becomes 0, which
-// compares equal. Objects with a `toJSON` decide their form themselves. An error with fields of its
-// own loses only its message, which causes a warning.
+// back as null, a function or the message of an Error would be missing, and a Map would be empty.
+// The refusal names the place and the remedy. Properties that are undefined are left out, as usual. -0 becomes 0, which
+// compares equal. Objects with a `toJSON` decide their form themselves.
 
 import { HearsayError } from '../../core/index.ts'
-import type { Logger } from '../api/node-api.ts'
-import { isError, messageOf, namedMessageOf } from './thrown.ts'
-import { warnOnce } from './warning-limit.ts'
+import { isError, messageOf } from './thrown.ts'
 
 export const PROBLEM_LENGTH_MAX = 200
 /** The stack ends only beyond this nesting. */
 const DEEP_LEVELS = 1000
 export const LOST_MESSAGE =
-  'a value contains an error, and JSON leaves out its message; send { message: error.message, code: error.code } in its place'
+  'JSON leaves out the message of an Error; send { message: error.message, code: error.code } in its place'
 
 /** A value as JSON. Throws `HEARSAY_CONFIG` if it would be read as something else. */
-export function exactJson(what: string, value: unknown, logger?: Logger): string {
+export function exactJson(what: string, value: unknown): string {
   let json: string | undefined
   let loss: string | undefined
   try {
     json = JSON.stringify(value)
-    loss = lossIn(value, logger)
+    loss = lossIn(value)
   } catch (cause) {
     if (isTooDeep(cause, value)) {
       const help = 'flatten it, for example into a list of items with the ids of their parents'
@@ -56,7 +53,7 @@ function refusal(text: string, cause?: unknown): HearsayError {
 }
 
 /** Where and how JSON would change a value: `.load[2]: …`. Circular values are refused before. */
-function lossIn(value: unknown, logger?: Logger): string | undefined {
+function lossIn(value: unknown): string | undefined {
   switch (typeof value) {
     case 'number':
       if (Number.isFinite(value)) return undefined
@@ -67,34 +64,33 @@ function lossIn(value: unknown, logger?: Logger): string | undefined {
     case 'symbol':
       return `: a ${typeof value} cannot be written as JSON; leave it out`
     case 'object':
-      return value === null ? undefined : lossInObject(value, logger)
+      return value === null ? undefined : lossInObject(value)
     default:
       return undefined
   }
 }
 
-function lossInObject(value: object, logger?: Logger): string | undefined {
-  if (Array.isArray(value)) return lossInList(value, logger)
+function lossInObject(value: object): string | undefined {
+  if (Array.isArray(value)) return lossInList(value)
   if (ArrayBuffer.isView(value)) {
     return ': bytes cannot be written as JSON; encode them as base64, or use codecs.bytes()'
   }
   if ('toJSON' in value && typeof value.toJSON === 'function') {
-    return lossInForm(value, value.toJSON(''), logger)
+    return lossInForm(value, value.toJSON(''))
   }
-  return lossInParts(value, logger)
+  return lossInParts(value)
 }
 
-function lossInParts(value: object, logger?: Logger): string | undefined {
+function lossInParts(value: object): string | undefined {
+  if (losesMessage(value)) return `: ${LOST_MESSAGE}`
   // Reads only the values, because names are needed only for an error.
   const parts: readonly unknown[] = Object.values(value)
   if (parts.length === 0 && !isPlain(value)) {
     const name: unknown = value.constructor?.name
     return `: a ${String(name)} would become an empty object; convert it to an array or a plain object`
   }
-  if (logger !== undefined && losesMessage(value))
-    warnOnce(logger, { error: namedMessageOf(value).slice(0, PROBLEM_LENGTH_MAX) }, LOST_MESSAGE)
   for (let at = 0; at < parts.length; at++) {
-    const loss = parts[at] === undefined ? undefined : lossIn(parts[at], logger)
+    const loss = parts[at] === undefined ? undefined : lossIn(parts[at])
     if (loss === undefined) continue
     const key = Object.keys(value)[at] ?? ''
     // `toJSON` decides the form of the other properties, and is not lost itself.
@@ -103,21 +99,21 @@ function lossInParts(value: object, logger?: Logger): string | undefined {
   return undefined
 }
 
-function lossInList(list: readonly unknown[], logger?: Logger): string | undefined {
+function lossInList(list: readonly unknown[]): string | undefined {
   for (let at = 0; at < list.length; at++) {
-    const loss = lossIn(list[at], logger)
+    const loss = lossIn(list[at])
     if (loss !== undefined) return `[${at}]${loss}`
   }
   return undefined
 }
 
 /** Checks the result of a `toJSON`. If the result has a `toJSON` too, that one is not called. */
-function lossInForm(value: object, form: unknown, logger?: Logger): string | undefined {
+function lossInForm(value: object, form: unknown): string | undefined {
   if (value instanceof Date && form === null) {
     return ': an invalid Date cannot be written as JSON; leave it out or use null'
   }
-  if (typeof form !== 'object' || form === null) return lossIn(form, logger)
-  return Array.isArray(form) ? lossInList(form, logger) : lossInParts(form, logger)
+  if (typeof form !== 'object' || form === null) return lossIn(form)
+  return Array.isArray(form) ? lossInList(form) : lossInParts(form)
 }
 
 /** Whether this is an error whose message is not among the fields that JSON writes. */

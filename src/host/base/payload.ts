@@ -2,7 +2,6 @@
 // stay as they are. Anything else becomes JSON in UTF-8, which a receiver reads with JSON.parse.
 
 import type { EventId, HearsayError } from '../../core/index.ts'
-import type { Logger } from '../api/node-api.ts'
 import type { Payload, StateValue } from '../api/state-api.ts'
 import { checkText, configError, show } from './arguments.ts'
 import { exactJson } from './json.ts'
@@ -21,21 +20,21 @@ const LTIME_DIGITS_MAX = 20
 /**
  * The bytes of a payload; empty for undefined. Throws `HEARSAY_CONFIG` if JSON cannot represent it.
  */
-export function payloadBytes(payload: Payload, logger?: Logger): Uint8Array {
-  return payload === undefined ? new Uint8Array(0) : valueBytes('payload', payload, logger)
+export function payloadBytes(payload: Payload): Uint8Array {
+  return payload === undefined ? new Uint8Array(0) : valueBytes('payload', payload)
 }
 
 /** The same without a copy, and with text not yet encoded, for callers that copy it at once. */
-export function payloadView(payload: Payload = '', logger?: Logger): Uint8Array | string {
+export function payloadView(payload: Payload = ''): Uint8Array | string {
   const isRaw = payload instanceof Uint8Array || typeof payload === 'string'
-  return isRaw ? payload : exactJson('payload', payload, logger)
+  return isRaw ? payload : exactJson('payload', payload)
 }
 
 /** The bytes of a shared value. `what` names it in the error if it is refused: `HEARSAY_CONFIG`. */
-export function valueBytes(what: string, value: StateValue, logger?: Logger): Uint8Array {
+export function valueBytes(what: string, value: StateValue): Uint8Array {
   // The `slice` of a Buffer makes no copy.
   if (value instanceof Uint8Array) return new Uint8Array(value)
-  return encoder.encode(typeof value === 'string' ? value : exactJson(what, value, logger))
+  return encoder.encode(typeof value === 'string' ? value : exactJson(what, value))
 }
 
 /** The text of UTF-8 bytes; empty if they are not UTF-8. */

@@ -2,7 +2,6 @@
 // once, at the reader. It adds the defaults, and in an edit the fields that this schema does not know.
 
 import { copyBytes } from '../../core/base/bytes.ts'
-import type { Logger } from '../api/node-api.ts'
 import type { Codec } from '../api/shared-api.ts'
 import type { StandardSchema } from '../api/standard-schema.ts'
 import { checkedCodec, codecOf, isBuiltInCodec } from '../base/codecs.ts'
@@ -33,10 +32,9 @@ export class MapSchema {
     schema: StandardSchema,
     codec: Codec<unknown> | undefined,
     warn: (text: string) => void,
-    logger?: Logger,
   ) {
     this.#schema = new SchemaCodec(schema, codec)
-    const given = checkedCodec(codecOf(codec), logger)
+    const given = checkedCodec(codecOf(codec))
     // A codec of the application may reuse its buffer, or change the bytes that it decodes.
     this.#codec = isBuiltInCodec(codecOf(codec))
       ? given

@@ -2,7 +2,6 @@
 // an iterator. Makes no decisions; the core keeps the state.
 
 import type { MemberView, Millis, Notice, StateItem, StateReads } from '../../core/index.ts'
-import type { Logger } from '../api/node-api.ts'
 import type { OwnWriteOptions, WriteOptions, Written } from '../api/shared-kinds-api.ts'
 import type {
   KeysOf,
@@ -29,7 +28,6 @@ import { Watchers, type WatchersParts } from './watchers.ts'
 
 export interface OwnStateParts extends WatchersParts {
   readonly selfName: string
-  readonly logger: Logger
   readonly reads: StateReads
   readonly memberView: (name: string) => MemberView | undefined
   readonly write: StateAsker['write']
@@ -131,7 +129,7 @@ export class OwnState {
     checkWriteOptions(options)
     checkNames('ownSet', options)
     if (typeof value === 'string') checkUnicode('value', value)
-    const bytes = valueBytes('value', value, this.#parts.logger)
+    const bytes = valueBytes('value', value)
     const command = { kind: 'state-set', key, value: bytes, ttlMs } as const
     return await this.#parts.write(command, options)
   }

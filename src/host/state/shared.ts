@@ -44,7 +44,7 @@ export class SharedState implements SharedValues {
   readonly #rulesByMap = new Map<string, LawTrial>()
   /** The default codec of maps. The core copies the encoded value into a slot, so it needs no buffer of its own. */
   readonly #ownJson: Codec<unknown> = {
-    encode: (value) => cutText(exactJson('value', value, this.#parts.logger)),
+    encode: (value) => cutText(exactJson('value', value)),
     decode: codecs.json().decode,
   }
   #unreadable = 0
@@ -150,7 +150,7 @@ export class SharedState implements SharedValues {
     this.#parts.write({ kind: 'state-put', map, key, op }, options)
 
   #checked<T>(codec: Codec<T> | undefined): Codec<T> {
-    return checkedCodec(codecOf(codec), this.#parts.logger)
+    return checkedCodec(codecOf(codec))
   }
 
   #mapCodecOf<In, T>(map: string, { codec, schema }: MapOptions<In, T>): MapCodec<In, T> {
@@ -160,7 +160,7 @@ export class SharedState implements SharedValues {
     if (schema === undefined) return this.#checked(codec) as unknown as MapCodec<In, T>
     const warn = (text: string) => warnOnce(logger, { map }, text, map)
     const given = codec as Codec<unknown> | undefined
-    return new MapSchema(schema, given, warn, logger) as MapCodec<In, T>
+    return new MapSchema(schema, given, warn) as MapCodec<In, T>
   }
 
   #coded<In, T>(

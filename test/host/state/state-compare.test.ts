@@ -2,6 +2,7 @@
 // these clusters, so a write that a member has missed stays missing.
 
 import { expect, test } from 'vitest'
+import { AS_INTERNAL } from '../../../src/host/base/reserved-names.ts'
 import { type SimCluster, simCluster } from '../../../src/testing/index.ts'
 
 const withoutRepair = (seed: number) =>
@@ -70,7 +71,7 @@ test('an invalid answer counts as none, and an invalid question gets an error', 
   const [one, two] = [cluster.node('n1'), cluster.node('n2')]
   const asked = cluster.complete(two.request('n1', 'hearsay:compare', { writes: [1] }))
   await expect(asked).rejects.toThrow('n2 sent an invalid comparison of a key')
-  two.onRequest('hearsay:compare', () => ({ writes: 7 }))
+  two.onRequest('hearsay:compare', () => ({ writes: 7 }), AS_INTERNAL)
   const { unknown } = await cluster.complete(one.state.compare('m', 'k'))
   expect(unknown).toEqual([{ name: 'n2', reason: 'silent' }])
 })
@@ -107,10 +108,14 @@ test('a write that arrives during the comparison does not make its holders behin
   await using cluster = await simCluster({ nodes: 3, seed: 8 })
   const two = cluster.node('n2')
   // `n2` writes, and passes the question on once the others have the write.
-  two.onRequest('hearsay:compare', async ({ text }) => {
-    await two.state.map('m').set('k', 1, { acks: 3 })
-    return (await two.request('n3', 'hearsay:compare', text)).text
-  })
+  two.onRequest(
+    'hearsay:compare',
+    async ({ text }) => {
+      await two.state.map('m').set('k', 1, { acks: 3 })
+      return (await two.request('n3', 'hearsay:compare', text)).text
+    },
+    AS_INTERNAL,
+  )
   const found = await cluster.complete(cluster.node('n1').state.compare('m', 'k'))
   expect(found).toMatchObject({ same: ['n2', 'n3'], behind: [] })
 })

@@ -190,7 +190,7 @@ export class Channels {
     const typed = format?.encode(message)
     if (typed !== undefined && this.#kind === KIND.topic)
       format?.checkPublished(message, typed, this.#hearersByName.get(name))
-    const content = typed ?? payloadView(message as Payload, this.#warnings.logger)
+    const content = typed ?? payloadView(message as Payload)
     const headers = encodeHeaders(options.headers)
     const payload = typeof content === 'string' ? borrowText(content) : content
     const parcel = encodeEnvelope(

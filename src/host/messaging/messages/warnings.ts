@@ -37,10 +37,6 @@ export class MessageWarnings {
     this.#parts = parts
   }
 
-  get logger(): Logger {
-    return this.#parts.logger
-  }
-
   invalid(message: Message, subject: string, problem: string): void {
     if (this.#counted.has(message)) return
     this.#counted.add(message)

@@ -10,7 +10,7 @@ import type {
   TypedMessage,
 } from '../../api/messages-api.ts'
 import type { Waiting } from '../../api/waiting-api.ts'
-import { checkFunction, checkWaiting } from '../../base/arguments.ts'
+import { checkFunction, checkWaiting, configError, show } from '../../base/arguments.ts'
 import { exactJson } from '../../base/json.ts'
 import { namedError } from '../../base/named-error.ts'
 import { checkNames } from '../../base/option-names.ts'
@@ -33,7 +33,6 @@ import {
 import { encodeHeaders } from '../messages/headers.ts'
 import type { JoinGate } from '../messages/join-gate.ts'
 import type { ReceivedMessage } from '../messages/message.ts'
-import type { MessageWarnings } from '../messages/warnings.ts'
 import { checkType, type Format, formatOf } from '../schemas/format.ts'
 import { Asker, type AskerParts } from './asker.ts'
 import { type Handler, Handlers, type HandlersParts } from './handlers.ts'
@@ -122,7 +121,7 @@ export class Requests {
     checkNames(call, options)
     const name = wireName(given)
     const { format, answerFormat } = this.#formatsOf(name, options)
-    const payload = encodeWith(format, value, this.#parts.warnings)
+    const payload = encodeWith(format, value)
     const encodedHeaders = encodeHeaders(options.headers)
     return { name, payload, answerFormat, encodedHeaders, isQuery: call === 'query' }
   }
@@ -193,8 +192,12 @@ export class Requests {
     const name = wireName(given)
     checkFunction('answer', answer)
     checkType('requestType', type)
+    if (this.#handlers.has(name) && !isInternal(name))
+      throw configError(
+        `handler ${show(given)}: this node has one with that name; choose another name, or first call the function that onRequest has returned`,
+      )
     const { format, answerFormat } = this.#formatsOf(name, type)
-    const encode = (value: unknown) => encodeWith(answerFormat, value, this.#parts.warnings)
+    const encode = (value: unknown) => encodeWith(answerFormat, value)
     return this.#handlers.register(name, { answer, format, encode, onError: this.#parts.onError })
   }
 
@@ -290,15 +293,11 @@ export class Requests {
 }
 
 /** The same bytes as `payloadBytes`, but small ones get no memory of their own. */
-function encodeWith(
-  format: Format | undefined,
-  value: unknown,
-  { logger }: MessageWarnings,
-): Uint8Array {
+function encodeWith(format: Format | undefined, value: unknown): Uint8Array {
   if (format !== undefined) return format.encode(value)
   if (value === undefined) return NO_BYTES
   if (value instanceof Uint8Array) return cutCopy(value)
-  return cutText(typeof value === 'string' ? value : exactJson('payload', value, logger))
+  return cutText(typeof value === 'string' ? value : exactJson('payload', value))
 }
 
 function decoded(asking: Promise<ReceivedMessage>, format: Format): Promise<TypedMessage<unknown>> {

@@ -47,9 +47,8 @@ export class Format {
 
   constructor(subject: string, { codec, schema }: MessageType<unknown>, warnings: MessageWarnings) {
     this.#subject = subject
-    this.#schema =
-      schema === undefined ? undefined : new SchemaCodec(schema, codec, warnings.logger)
-    this.#codec = checkedCodec(codecOf(codec), warnings.logger)
+    this.#schema = schema === undefined ? undefined : new SchemaCodec(schema, codec)
+    this.#codec = checkedCodec(codecOf(codec))
     this.#warnings = warnings
     this.#jsonSchema = this.#schema?.isJson ? schema : undefined
   }

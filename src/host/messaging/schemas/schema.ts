@@ -1,6 +1,5 @@
 // Checks values with a Standard Schema, for typed messages and shared maps.
 
-import type { Logger } from '../../api/node-api.ts'
 import type { Codec } from '../../api/shared-api.ts'
 import type { SchemaIssue, SchemaResult, StandardSchema } from '../../api/standard-schema.ts'
 import { isThenable } from '../../base/async/listeners.ts'
@@ -22,14 +21,14 @@ export class SchemaCodec {
   readonly #codec: Codec<unknown>
   readonly #schema: StandardSchema['~standard']
 
-  constructor(schema: StandardSchema, codec: Codec<unknown> | undefined, logger?: Logger) {
+  constructor(schema: StandardSchema, codec: Codec<unknown> | undefined) {
     if (!isSchema(schema)) {
       throw configError(
         `schema: a Standard Schema expected, as zod 3.24 and valibot 1 or later make, got ${show(schema)}`,
       )
     }
     this.isJson = codecOf(codec).encode === codecs.json().encode
-    this.#codec = checkedCodec(codecOf(codec), logger)
+    this.#codec = checkedCodec(codecOf(codec))
     this.#schema = schema['~standard']
   }
 

@@ -1,7 +1,6 @@
 // The stored form of a connection: one line of JSON, `[id, room, user, meta]`. Readers ignore further
 // items, so that a later release can add some.
 
-import type { Logger } from '../../api/node-api.ts'
 import { exactJson } from '../../base/json.ts'
 
 export interface Connection {
@@ -13,9 +12,9 @@ export interface Connection {
 }
 
 /** Throws `HEARSAY_CONFIG` for a `meta` that JSON would change. */
-export function encodeLine({ id, room, user, meta }: Connection, logger?: Logger): string {
+export function encodeLine({ id, room, user, meta }: Connection): string {
   const head = JSON.stringify([id, room, user])
-  return meta === undefined ? head : `${head.slice(0, -1)},${exactJson('meta', meta, logger)}]`
+  return meta === undefined ? head : `${head.slice(0, -1)},${exactJson('meta', meta)}]`
 }
 
 /** Undefined for an invalid line. `meta` is frozen, because all readers get the same object. */

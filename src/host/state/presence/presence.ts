@@ -110,7 +110,7 @@ class Rooms {
       const { whyEnded } = this.#parts.state
       if (whyEnded !== undefined) throw whyEnded
       this.#writer.checkWritable()
-      const line = encodeLine({ id, room, user, meta }, this.#parts.logger)
+      const line = encodeLine({ id, room, user, meta })
       try {
         this.#put(page, id, line)
       } catch (error) {

@@ -2,6 +2,7 @@
 // for any author and number of events.
 
 import { describe, expect, test } from 'vitest'
+import { AS_INTERNAL } from '../../../../src/host/base/reserved-names.ts'
 import type { Node } from '../../../../src/host/index.ts'
 import { type SimCluster, simCluster } from '../../../../src/testing/index.ts'
 
@@ -192,7 +193,9 @@ test('a large event also reaches members beyond those with smaller packets', asy
 test('a test rumor reaches all members, but no application', async () => {
   await using cluster = await simCluster({ nodes: 5, seed: 9 })
   const heard = listen(cluster.nodes)
-  const { id } = await cluster.complete(cluster.node('n1').broadcast('hearsay:trace'))
+  const { id } = await cluster.complete(
+    cluster.node('n1').broadcast('hearsay:trace', '', AS_INTERNAL),
+  )
   const report = await cluster.complete(cluster.node('n1').coverage(id))
   expect([report.heard.length, report.missing]).toEqual([5, []])
   expectHeard(heard, [])

@@ -73,8 +73,10 @@ test.each(['stops its handler', 'is killed'])(
 
 test('a request that may have run does not move on', async () => {
   await using cluster = await start(3, ['n2', 'n3'])
-  cluster.node('n2').onRequest('bid', () => void cluster.crash('n2'))
-  const asking = cluster.caller.request({ key: cluster.keyOf('n2') }, 'bid', '', {
+  cluster.node('n2').onRequest('last', () => void cluster.crash('n2'))
+  cluster.node('n3').onRequest('last', () => '')
+  await cluster.run(1000)
+  const asking = cluster.caller.request({ key: cluster.keyOf('n2') }, 'last', '', {
     timeoutMs: 60_000,
   })
   await expect(cluster.complete(asking)).rejects.toMatchObject({ reason: 'gone' })

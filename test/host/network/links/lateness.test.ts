@@ -1,6 +1,7 @@
 // When a member counts as late, and when it does not.
 
 import { expect, onTestFinished, test } from 'vitest'
+import { AS_INTERNAL } from '../../../../src/host/base/reserved-names.ts'
 import { tablesOf } from '../../../../src/host/coordination/hand-over/tables.ts'
 import type { Paths } from '../../../../src/host/network/links/paths.ts'
 import { simCluster } from '../../../../src/testing/index.ts'
@@ -9,8 +10,8 @@ async function rig(delayMs = 1) {
   const cluster = await simCluster({ nodes: 3, delayMs })
   onTestFinished(() => cluster[Symbol.asyncDispose]())
   const node = cluster.node('n1')
-  cluster.node('n2').onRequest('hearsay:echo', () => '')
-  cluster.node('n2').onRequest('hearsay:wait', () => new Promise(() => {}))
+  cluster.node('n2').onRequest('hearsay:echo', () => '', AS_INTERNAL)
+  cluster.node('n2').onRequest('hearsay:wait', () => new Promise(() => {}), AS_INTERNAL)
   const ask = (name = 'hearsay:echo') => node.request('n2', name).catch(() => {})
   const paths = tablesOf(node).host.paths as Paths
   // Only the samples of this test count, and not those from the founding of the council.

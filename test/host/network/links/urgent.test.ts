@@ -2,6 +2,7 @@
 
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { PacedQueue } from '../../../../src/host/base/async/paced-queue.ts'
+import { AS_INTERNAL } from '../../../../src/host/base/reserved-names.ts'
 import { tablesOf } from '../../../../src/host/coordination/hand-over/tables.ts'
 import { type SimClusterOptions, simCluster } from '../../../../src/testing/index.ts'
 
@@ -75,7 +76,7 @@ test.each([
 ])('requests that overtake at the %s run once and in order across a reset', async (_, sizes) => {
   const { cluster, one, two, drain } = await rig(sizes)
   const ran: number[] = []
-  two.onRequest('hearsay:count', ({ text }) => ran.push(Number(text)))
+  two.onRequest('hearsay:count', ({ text }) => ran.push(Number(text)), AS_INTERNAL)
   const ask = (at: number) => one.request('n2', 'hearsay:count', at, { timeoutMs: 2000 })
   await cluster.complete(Promise.all(numbers(300).map(ask)))
   cluster.disconnect('n2')
@@ -88,8 +89,8 @@ test.each([
 
 test('refusals, errors and receipts overtake too, so a backlog makes nobody late', async () => {
   const { cluster, one, two, drain } = await rig(SMALL)
-  two.onRequest('hearsay:wait', () => new Promise(() => {}))
-  one.onRequest('hearsay:throw', () => Promise.reject(new Error('no')))
+  two.onRequest('hearsay:wait', () => new Promise(() => {}), AS_INTERNAL)
+  one.onRequest('hearsay:throw', () => Promise.reject(new Error('no')), AS_INTERNAL)
   const calls = [
     one.request('n2', 'hearsay:unknown', '', SOON),
     two.request('n1', 'hearsay:throw', '', SOON),
