@@ -59,7 +59,7 @@ export const PLANTS: readonly Plant[] = [
   {
     name: 'defaults-are-not-stored',
     scene: 'schema',
-    file: 'host/state/schema-defaults.ts',
+    file: 'host/messaging/schemas/schema-defaults.ts',
     find: 'found.filter((paths) => !staysOut(paths))',
     replace: '[]',
   },

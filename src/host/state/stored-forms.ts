@@ -1,8 +1,8 @@
 // An edit passes the output of a schema back as its input. This file puts the stored form in the place
 // of each unchanged part that the schema would transform a second time.
 
-import { isFields, looksSame, partOf } from './plain-data.ts'
-import { REFUSED, type Read } from './schema-defaults.ts'
+import { isFields, looksSame, partOf } from '../messaging/schemas/plain-data.ts'
+import { REFUSED, type Read } from '../messaging/schemas/schema-defaults.ts'
 import { below, originsOf, type Present } from './unknown-fields.ts'
 
 /** Returns `edited` itself if a stored form now reads differently, as it may in another variant of a union. */

@@ -1,7 +1,13 @@
 // Carries the fields that a schema strips from a stored value over to its edited form. During a deployment,
 // a process with the older schema never sees the new fields, so its edit cannot mean to remove them.
 
-import { type Fields, grouped, isFields, looksSame, partOf } from './plain-data.ts'
+import {
+  type Fields,
+  grouped,
+  isFields,
+  looksSame,
+  partOf,
+} from '../messaging/schemas/plain-data.ts'
 
 /** A part of the present value, in three forms. */
 export interface Present {

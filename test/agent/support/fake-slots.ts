@@ -11,7 +11,7 @@ import type {
 } from '../../../src/core/index.ts'
 import { applyOp, Lattices, type SlotPlace } from '../../../src/core/state/lattices/index.ts'
 import type { LatticeKind } from '../../../src/core/state/lattices/lattice.ts'
-import { grouped } from '../../../src/host/state/plain-data.ts'
+import { grouped } from '../../../src/host/messaging/schemas/plain-data.ts'
 import { HearsayError } from '../../../src/index.ts'
 
 type Put = Extract<Command, { kind: 'state-put' }>

@@ -38,6 +38,7 @@ export interface Opened {
   readonly name: string
   /** The name that the application gave. */
   readonly given: string
+  readonly hasReceipts: boolean
   readonly format: Format | undefined
 }
 
@@ -104,11 +105,16 @@ export class Channels {
     }
   }
 
-  open(given: string, type: MessageType<unknown> | undefined): Opened {
+  open(given: string, type: MessageType<unknown> | undefined, hasReceipts = true): Opened {
     const name = wireName(given)
-    if (type === undefined) return { name, given, format: undefined }
+    if (type === undefined) return { name, given, hasReceipts, format: undefined }
     checkType('messageType', type)
-    return { name, given, format: formatOf(this.#subjectOf(name), type, this.#warnings) }
+    return {
+      name,
+      given,
+      hasReceipts,
+      format: formatOf(this.#subjectOf(name), type, this.#warnings),
+    }
   }
 
   #subjectOf(name: string): string {
@@ -181,15 +187,16 @@ export class Channels {
 
   /** The bytes of a message, for any number of members. `roomBytes` stay free in front. */
   encode(
-    { name, format }: Opened,
+    { name, format, hasReceipts }: Opened,
     message: unknown,
     options: MessageOptions,
     roomBytes = 0,
   ): Parcel {
     checkNames('send or publish', options)
-    const typed = format?.encode(message)
-    if (typed !== undefined && this.#kind === KIND.topic)
-      format?.checkPublished(message, typed, this.#hearersByName.get(name))
+    const typed = format?.encodeForAll(message, hasReceipts)
+    if (typed !== undefined && this.#kind === KIND.topic && hasReceipts)
+      for (const own of this.#hearersByName.get(name) ?? [])
+        format?.checkForOwn(message, typed, own.format)
     const content = typed ?? payloadView(message as Payload)
     const headers = encodeHeaders(options.headers)
     const payload = typeof content === 'string' ? borrowText(content) : content

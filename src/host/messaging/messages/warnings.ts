@@ -18,9 +18,6 @@ const TEXT = {
     'missed published messages: no member has sent their payloads; check TCP between members',
 } as const
 
-const AFTER_JSON =
-  'published a value that fails its schema after JSON, so subscribers with the same schema refuse it'
-
 export interface MessageWarningsParts {
   readonly clock: Clock
   readonly logger: Logger
@@ -45,9 +42,8 @@ export class MessageWarnings {
     this.warn('invalid', { member: message.from, subject, problem })
   }
 
-  /** Warns once for each topic. */
-  failsAfterJson(subject: string, problem: string): void {
-    warnOnce(this.#parts.logger, { subject, problem }, AFTER_JSON, subject)
+  warnOnce(subject: string, text: string): void {
+    warnOnce(this.#parts.logger, { subject }, text, subject)
   }
 
   warn(kind: keyof typeof TEXT, fields: Readonly<Record<string, string>>): void {

@@ -121,7 +121,8 @@ export class Requests {
     checkNames(call, options)
     const name = wireName(given)
     const { format, answerFormat } = this.#formatsOf(name, options)
-    const payload = encodeWith(format, value)
+    const isForAll = call === 'query' && format !== undefined
+    const payload = isForAll ? format.encodeForAll(value, true) : encodeWith(format, value)
     const encodedHeaders = encodeHeaders(options.headers)
     return { name, payload, answerFormat, encodedHeaders, isQuery: call === 'query' }
   }

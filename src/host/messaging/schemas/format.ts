@@ -9,15 +9,13 @@ import { checkNames } from '../../base/option-names.ts'
 import { configError } from '../../base/texts.ts'
 import { DecodedMessage, type ReceivedMessage } from '../messages/message.ts'
 import type { MessageWarnings } from '../messages/warnings.ts'
-import { isSchema, SchemaCodec } from './schema.ts'
+import { FillingCodec } from './filling-codec.ts'
+import { looksSame } from './plain-data.ts'
+import { isSchema, type SchemaCodec } from './schema.ts'
+import { REFUSED } from './schema-defaults.ts'
 
 /** Stands for undefined where a codec cannot. An empty payload does that for JSON, but is a valid text. */
 const UNDEFINED = Uint8Array.of(0xff, ...new TextEncoder().encode('hearsay:undefined'))
-
-/** A check after JSON costs more than the rest of a publish. So it takes the first values of a schema, and then a sample. */
-const CHECKED_FIRST = 100
-const CHECKED_EVERY = 251
-const publishedBySchema = new WeakMap<object, number>()
 
 /** Checks a type that stands alone as an argument or option. */
 export function checkType(call: 'messageType' | 'topic' | 'requestType', type: unknown): void {
@@ -40,19 +38,18 @@ export class Format {
   readonly #codec: Codec<unknown>
   readonly #schema: SchemaCodec | undefined
   readonly #warnings: MessageWarnings
-  /** The schema as the application gave it, if its values travel as JSON. */
-  readonly #jsonSchema: object | undefined
-  /** The last own message that `#accepts` has decoded, until its delivery. */
-  #accepted: { readonly payload: Uint8Array; readonly value: unknown } | undefined
+  readonly #filling: FillingCodec | undefined
 
   constructor(subject: string, { codec, schema }: MessageType<unknown>, warnings: MessageWarnings) {
+    const warn = (text: string) => warnings.warnOnce(subject, text)
     this.#subject = subject
-    this.#schema = schema === undefined ? undefined : new SchemaCodec(schema, codec)
+    this.#filling = schema === undefined ? undefined : new FillingCodec(schema, codec, warn)
+    this.#schema = this.#filling?.schema
     this.#codec = checkedCodec(codecOf(codec))
     this.#warnings = warnings
-    this.#jsonSchema = this.#schema?.isJson ? schema : undefined
   }
 
+  /** Encodes a value for one receiver, which applies its own defaults. */
   encode(value: unknown): Uint8Array {
     try {
       if (this.#schema === undefined) return this.#codec.encode(value)
@@ -65,35 +62,34 @@ export class Format {
   }
 
   /**
-   * A publisher may never learn that subscribers refuse a value that JSON has changed. They may have other
-   * schemas, so this throws only if a subscriber of this node refuses it, and otherwise warns.
+   * Encodes a value for several receivers. With receipts, the sender learns who refuses a value that JSON has
+   * changed, and receivers may have another schema. Without them it would never know, so its own schema decides.
    */
-  checkPublished(
-    value: unknown,
-    payload: Uint8Array,
-    own: Iterable<{ readonly format: Format | undefined }> = [],
-  ): void {
-    if (this.#jsonSchema === undefined || value === undefined) return
-    let isRefused = false
-    for (const { format } of own) isRefused ||= format !== undefined && !format.#accepts(payload)
-    const count = publishedBySchema.get(this.#jsonSchema) ?? 0
-    publishedBySchema.set(this.#jsonSchema, count + 1)
-    if (!isRefused && count >= CHECKED_FIRST && count % CHECKED_EVERY !== 0) return
+  encodeForAll(value: unknown, hasReceipts: boolean): Uint8Array {
+    const filling = this.#filling
+    if (filling === undefined) return this.encode(value)
+    const given = value === undefined ? defaultOf(filling) : value
+    if (given === undefined) return this.encode(given)
     try {
-      this.#schema?.checkAfterJson(value, payload)
+      return filling.encode(given, hasReceipts)
     } catch (cause) {
-      if (isRefused) throw this.#refusal(cause)
-      this.#warnings.failsAfterJson(this.#subject, failureText(cause))
+      throw this.#refusal(cause)
     }
   }
 
-  #accepts(payload: Uint8Array): boolean {
-    if (this.#jsonSchema === undefined || this.#accepted?.payload === payload) return true
+  /** Throws if JSON has changed a value so that this format refuses it, and so does a subscriber of this node. */
+  checkForOwn(value: unknown, payload: Uint8Array, subscriber: Format | undefined): void {
+    if (value === undefined || subscriber === undefined) return
+    if (subscriber.#failureAfterJson(value, payload) === undefined) return
+    const cause = this.#failureAfterJson(value, payload)
+    if (cause !== undefined) throw this.#refusal(cause)
+  }
+
+  #failureAfterJson(value: unknown, payload: Uint8Array): unknown {
     try {
-      this.#accepted = { payload, value: this.#schema?.decode(payload) }
-      return true
-    } catch {
-      return false
+      return this.#schema?.checkAfterJson(value, payload)
+    } catch (cause) {
+      return cause
     }
   }
 
@@ -128,10 +124,14 @@ export class Format {
   #decode(payload: Uint8Array): unknown {
     const schema = this.#schema
     if (schema === undefined) return this.#codec.decode(payload)
-    const accepted = this.#accepted
-    this.#accepted = undefined
-    if (accepted !== undefined && equalBytes(accepted.payload, payload)) return accepted.value
     const isUndefined = schema.isJson ? payload.length === 0 : equalBytes(payload, UNDEFINED)
     return isUndefined ? schema.validate(undefined) : schema.decode(payload)
   }
+}
+
+/** The default of a whole message, if its receivers would read it unchanged. */
+function defaultOf({ read, validate }: FillingCodec): unknown {
+  const output = validate(undefined)
+  const isDefault = output !== undefined && output !== REFUSED && looksSame(read(output), output)
+  return isDefault ? output : undefined
 }

@@ -30,10 +30,6 @@ const NUDGE_EVERY_MS = 10_000
 /** A relayed message waits at most so long for earlier subscriptions, so a slow publisher costs others little. */
 const HEAD_START_MS = 100
 
-export interface OpenedTopic extends Opened {
-  readonly hasReceipts: boolean
-}
-
 export interface SubscriptionsParts {
   readonly channels: Channels
   readonly clock: Clock
@@ -68,7 +64,7 @@ export class Subscriptions {
     this.#deadline = new Deadline(parts.clock, () => this.#nudgeIfStuck())
   }
 
-  async stream(opened: OpenedTopic, options: SubscribeOptions): Promise<MessageStream> {
+  async stream(opened: Opened, options: SubscribeOptions): Promise<MessageStream> {
     const { clock, gaps, limits, warnings } = this.#parts
     let hasDropped = false
     const onDrop = () => {
@@ -94,7 +90,7 @@ export class Subscriptions {
     return stream
   }
 
-  async listen(opened: OpenedTopic, listener: Hear, moreBytes = 0): Promise<() => void> {
+  async listen(opened: Opened, listener: Hear, moreBytes = 0): Promise<() => void> {
     if (this.#closed !== undefined) throw namedError(this.#closed, 'subscribe', opened.name)
     const topic = opened.name
     const { channels, gaps, hints, limits, peers, sender, publishers } = this.#parts
@@ -133,7 +129,7 @@ export class Subscriptions {
 
   /** The same, until the signal aborts. */
   async listenUntil(
-    opened: OpenedTopic,
+    opened: Opened,
     listener: Hear,
     options: Pick<SubscribeOptions, 'signal'>,
   ): Promise<() => void> {
@@ -181,7 +177,7 @@ export class Subscriptions {
   }
 
   /** Waits until the publishers have our subscriptions, except for those that are slow, and later ones can find them. */
-  async #announced({ hasReceipts, name }: OpenedTopic): Promise<void> {
+  async #announced({ hasReceipts, name }: Opened): Promise<void> {
     const { clock, gate, hints, isClusterSmall, peers } = this.#parts
     if (!gate.isOpen) await gate.opened
     // A hint costs every member a rumor, and matters mainly for receipts.

@@ -22,7 +22,7 @@ import { throwIfAborted } from '../../base/signals.ts'
 import type { Links } from '../../network/links/links.ts'
 import type { SessionEnd } from '../../network/links/session.ts'
 import type { Verdict } from '../../network/links/verdict.ts'
-import type { Hear } from '../channels/channels.ts'
+import type { Hear, Opened } from '../channels/channels.ts'
 import { decodeEnvelope, KIND } from '../messages/envelope.ts'
 import { decodeHeaders, endOfHeaders } from '../messages/headers.ts'
 import { ReceivedMessage } from '../messages/message.ts'
@@ -38,7 +38,7 @@ import { Publisher, type PublisherParts } from './publisher.ts'
 import { RemotePublishers } from './remote-publishers.ts'
 import { MemberRoles } from './roles.ts'
 import { decodeSequence, SEQUENCE_BYTES } from './sequence.ts'
-import { type OpenedTopic, Subscriptions } from './subscriptions.ts'
+import { Subscriptions } from './subscriptions.ts'
 import { filterOfTopics, namesTopic, TopicHints, WITH_SILENT } from './topic-hints.ts'
 import { TreeReceiver } from './tree-receiver.ts'
 import { TreeSender, type TreeSenderParts } from './tree-sender.ts'
@@ -242,12 +242,12 @@ export class Topics {
     this.#remotePublishers.runOf(from, update.run).receiveTreeUpdate(update, ageMs)
   }
 
-  #open(name: string, options: TopicOptions<unknown> | undefined): OpenedTopic {
+  #open(name: string, options: TopicOptions<unknown> | undefined): Opened {
     checkType('topic', options)
     const { receipts = true, ...type } = isObject(options) ? options : {}
     if (typeof receipts !== 'boolean')
       throw configError(`receipts: true or false expected, got ${show(receipts)}`)
-    return { hasReceipts: receipts, ...this.#parts.channels.open(name, options && type) }
+    return this.#parts.channels.open(name, options && type, receipts)
   }
 
   async #subscribers(topic: string, options: Waiting = {}): Promise<readonly string[]> {

@@ -65,7 +65,6 @@ test.each<[string, unknown, unknown, unknown]>([
   ['a field that JSON refuses', User, { id: 1, big: 1n }, { id: 1 }],
   ['a renamed field', User.transform(({ id }) => ({ key: id })), ROW, { id: 1 }],
   ['a number as output', User.transform(({ id }) => id), ROW, { id: 1 }],
-  ['a changing default', User.extend({ at: z.number().default(() => serial++) }), ROW, { id: 1 }],
   ['a date', z.object({ at: z.coerce.date() }), { ...ROW, at: new Date(0) }, { at: new Date(0) }],
   [
     'a part that is passed on',
@@ -77,6 +76,11 @@ test.each<[string, unknown, unknown, unknown]>([
   ['a count of fields', z.any().transform((one) => one.id + Object.keys(one).length), ROW, ROW],
 ])('only the fields that the schema needs are sent: %s', async (_, schema, value, sent) => {
   expect((await pass({ schema }, value)).text).toBe(JSON.stringify(sent))
+})
+
+test('a changing default is sent, and a field that the schema strips is not', async () => {
+  const schema = User.extend({ at: z.number().default(() => serial++) })
+  expect((await pass({ schema }, ROW)).text).toMatch(/^\{"id":1,"at":\d+\}$/)
 })
 
 test.each([undefined, codecs.text()])('undefined and an empty string stay apart', async (codec) => {

@@ -7,7 +7,7 @@
 // copies the new `id` from the output, and `passesTrial` checks in one trial that { title, id } gives that output again.
 // If it does not, as may happen in a union, the write makes the full trials.
 
-import type { StandardSchema } from '../api/standard-schema.ts'
+import type { StandardSchema } from '../../api/standard-schema.ts'
 import { type Fields, looksSame, type Path, partAt, partOf } from './plain-data.ts'
 import {
   addedPaths,

@@ -1,6 +1,6 @@
 // Compares and changes the values that go into a schema and come out of it. No function changes its argument.
 
-import { isPlain } from '../base/json.ts'
+import { isPlain } from '../../base/json.ts'
 
 export type Fields = Readonly<Record<string, unknown>>
 export type Path = readonly string[]

@@ -1,0 +1,90 @@
+// Encodes a value for several readers, in a message or a shared map. It adds the defaults of the schema,
+// since each reader would otherwise generate its own id or time.
+
+import { copyBytes } from '../../../core/base/bytes.ts'
+import type { Codec } from '../../api/shared-api.ts'
+import type { StandardSchema } from '../../api/standard-schema.ts'
+import { checkedCodec, codecOf, isBuiltInCodec } from '../../base/codecs.ts'
+import { KnownDefaults, passesTrial } from './known-defaults.ts'
+import { looksSame } from './plain-data.ts'
+import { SchemaCodec } from './schema.ts'
+import { REFUSED, withDefaults } from './schema-defaults.ts'
+
+const UNSTABLE =
+  'a schema generates a part that cannot be stored or sent, so reads may differ; pass that part in the value, or use a default that the schema accepts after JSON, as with z.coerce.date(), in an object that is not strict'
+
+export class FillingCodec {
+  readonly schema: SchemaCodec
+  /** The codec without the schema. */
+  readonly codec: Codec<unknown>
+  readonly #defaults: KnownDefaults
+  readonly #warn: (text: string) => void
+
+  constructor(
+    schema: StandardSchema,
+    codec: Codec<unknown> | undefined,
+    warn: (text: string) => void,
+  ) {
+    this.schema = new SchemaCodec(schema, codec)
+    const given = checkedCodec(codecOf(codec))
+    // A codec of the application may reuse its buffer, or change the bytes that it decodes.
+    this.codec = isBuiltInCodec(codecOf(codec))
+      ? given
+      : {
+          encode: (value) => copyBytes(given.encode(value)),
+          decode: (bytes) => given.decode(copyBytes(bytes)),
+        }
+    this.#defaults = KnownDefaults.of(schema)
+    this.#warn = warn
+  }
+
+  /** Unless `mayFailAfterJson`, it also throws if the schema would refuse what its readers get. */
+  encode(value: unknown, mayFailAfterJson = false): Uint8Array {
+    const output = this.schema.validate(value)
+    const input = this.schema.known(value, output)
+    const bytes = this.codec.encode(input)
+    if (!mayFailAfterJson) this.schema.checkAfterJson(input, bytes)
+    if (looksSame(input, output)) return bytes
+    // The codec of a publisher need not be able to decode.
+    const stored = orRefused(this.codec.decode, bytes)
+    if (stored === REFUSED) return bytes
+    return this.#withKnownDefaults(stored, output) ?? this.#withDefaults(stored, bytes)
+  }
+
+  /** The output of the schema, or `REFUSED`. */
+  readonly validate = (value: unknown): unknown => orRefused(this.schema.validate, value)
+
+  /** The same for a value that has passed the codec. */
+  readonly read = (stored: unknown): unknown =>
+    orRefused((value) => this.schema.decode(this.codec.encode(value)), stored)
+
+  #withKnownDefaults(stored: unknown, output: unknown): Uint8Array | undefined {
+    const filled = this.#defaults.fill(stored, output)
+    if (filled === undefined) return undefined
+    try {
+      const bytes = this.codec.encode(filled.value)
+      return passesTrial(this.codec.decode(bytes), filled, output, this.validate)
+        ? bytes
+        : undefined
+    } catch {
+      // The full trials leave out the default that the codec refuses.
+      return undefined
+    }
+  }
+
+  #withDefaults(stored: unknown, bytes: Uint8Array): Uint8Array {
+    const output = this.read(stored)
+    const filled = withDefaults(stored, output, this.read)
+    if (filled.isStable) this.#defaults.learn(stored, output, filled.value)
+    else this.#warn(UNSTABLE)
+    return filled.value === stored ? bytes : this.codec.encode(filled.value)
+  }
+}
+
+function orRefused<T>(convert: (value: T) => unknown, value: T): unknown {
+  try {
+    return convert(value)
+  } catch {
+    return REFUSED
+  }
+}
