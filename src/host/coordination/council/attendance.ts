@@ -45,6 +45,8 @@ const runOf = (runId: number | undefined) =>
 export class Attendance {
   /** The living members of a release without the council. */
   readonly outdated = new Set<string>()
+  /** The members of that release that have fallen silent, by their address. They may go on granting keys. */
+  readonly lostOutdated = new Map<string, Absentee>()
   /** The living members whose meta is too full to show their release, and that have not answered yet. */
   readonly unchecked = new Set<string>()
   readonly #selfName: string
@@ -92,7 +94,7 @@ export class Attendance {
   #notePresence({ name, runId, address, version }: MemberView): void {
     const presence = { runId, address: String(address), bornMs: this.#clock.now() }
     this.#presenceByName.set(name, presence)
-    this.#silentByAddress.delete(presence.address)
+    this.forget(presence.address)
     this.#endedMsByAddress.delete(presence.address)
     // The member may have refuted a verdict.
     this.#endByRun.delete(`${runOf(runId)} ${name}`)
@@ -109,17 +111,18 @@ export class Attendance {
     const nowMs = this.#clock.now()
     const hasClosed =
       nowMs < (this.#presenceByName.get(name)?.closedMs ?? Number.NEGATIVE_INFINITY) + VERDICT_MS
-    if (status === 'dead' && hasClosed && (isLeaf || !this.#showsExits))
-      remember(this.#latestMsByRun, `${runOf(runId)} ${name}`, nowMs + LEASE_MS)
+    const mayHaveExited = status === 'dead' && hasClosed && (isLeaf || !this.#showsExits)
+    if (mayHaveExited) remember(this.#latestMsByRun, `${runOf(runId)} ${name}`, nowMs + LEASE_MS)
     this.#presenceByName.delete(name)
     this.unchecked.delete(name)
-    this.outdated.delete(name)
+    const isOutdated = this.outdated.delete(name)
     if (status === 'left' || hasCrashed) {
       this.#noteEnd(name, runId, status === 'left' ? 'left' : 'exited')
-      this.#silentByAddress.delete(address)
+      this.forget(address)
       remember(this.#endedMsByAddress, address, nowMs)
     } else if (isLeaf) this.leafSilentMs = nowMs
-    else this.noteSilence({ name, address })
+    else if (!isOutdated || mayHaveExited) this.noteSilence({ name, address })
+    else remember(this.lostOutdated, address, { name, address, isOutdated })
   }
 
   noteSilence({ name, address }: Absentee): void {
@@ -137,10 +140,12 @@ export class Attendance {
     const isMissing = (seat: Seat) =>
       seat.address !== present && !this.mayLive(seat) && !this.hasEnded(seat)
     const missing = seats.filter((seat) => seat.name === name && isMissing(seat))
-    const silent = this.silent.filter((one) => one.name === name)
+    const silent = [...this.silent, ...this.lostOutdated.values()].filter(
+      (one) => one.name === name,
+    )
     for (const { process } of missing) remember(this.#endByRun, keyOf(name, process), 'removed')
     for (const { address } of [...missing, ...silent]) {
-      this.#silentByAddress.delete(address)
+      this.forget(address)
       remember(this.#endedMsByAddress, address, Number.POSITIVE_INFINITY)
     }
     return missing.length + silent.length > 0
@@ -215,6 +220,7 @@ export class Attendance {
   }
 
   forget(address: string): void {
+    this.lostOutdated.delete(address)
     this.#silentByAddress.delete(address)
   }
 

@@ -21,7 +21,7 @@ import { obstacleText } from './obstacle-text.ts'
 import { ReleaseCheck } from './release-check.ts'
 import { type ReviewParts, registrarsOf } from './review.ts'
 import { Reviewer } from './reviewer.ts'
-import type { Obstacle } from './roll-call-rule.ts'
+import { absenceOf, type Obstacle } from './roll-call-rule.ts'
 import type { Seat, Term } from './term.ts'
 
 type Given = 'allowsSplit' | 'attendance' | 'commands' | 'config' | 'host' | 'machine' | 'tokens'
@@ -115,13 +115,19 @@ export class Council {
 
   /** Others may grant keys without this council, so its holders must stop. */
   get isBarred(): boolean {
-    return this.#fence.isDropped || this.#parts.attendance.outdated.size > 0
+    return this.#fence.isDropped || this.#hasRival
+  }
+
+  /** Whether a member of 0.10.0 may grant keys by its own rule. */
+  get #hasRival(): boolean {
+    const { allowsSplit, attendance } = this.#parts
+    return attendance.outdated.size > 0 || (attendance.lostOutdated.size > 0 && !allowsSplit)
   }
 
   /** Whether the obstacle is likely to last for longer than a vote. */
   get isStalled(): boolean {
     const kind = this.obstacle?.kind
-    return this.#parts.attendance.outdated.size > 0 || kind === 'absent' || kind === 'leases'
+    return this.#hasRival || kind === 'absent' || kind === 'leases'
   }
 
   /** Why calls find no quorum, with the next step; undefined if that is unknown. */
@@ -130,8 +136,9 @@ export class Council {
   }
 
   get cause(): Obstacle | undefined {
-    const { outdated } = this.#parts.attendance
-    return outdated.size > 0 ? { kind: 'outdated', names: [...outdated] } : this.obstacle
+    const { lostOutdated, outdated } = this.#parts.attendance
+    if (outdated.size > 0) return { kind: 'outdated', names: [...outdated] }
+    return this.#hasRival ? absenceOf([...lostOutdated.values()], false) : this.obstacle
   }
 
   /** The living seats, the first for this key in front. That seat orders the calls for the key. */
@@ -220,6 +227,7 @@ export class Council {
     const seats = [...(term?.seats ?? []), ...attempts.flatMap((attempt) => attempt.seats)]
     const wasMissed = this.#parts.attendance.remove(name, seats)
     if (wasMissed && this.obstacle !== undefined) this.doubt()
+    this.#followOutdated()
     return wasMissed
   }
 
@@ -250,7 +258,11 @@ export class Council {
     const { clock, processId, roster } = this.#host
     const agrees = this.#apply(question)
     const { term, attempts, promised } = this.#acceptor
-    const absent = term === undefined ? attendance.silent.slice(0, ABSENT_MAX) : []
+    const silent = term === undefined ? attendance.silent : []
+    const absent = [
+      ...attendance.lostOutdated.values(),
+      ...silent.map(({ name, address }) => ({ name, address })),
+    ]
     return {
       term,
       attempts,
@@ -262,7 +274,7 @@ export class Council {
       isFenced: this.#fence.isUp,
       isSought: mayBeSought(),
       source: listing.source,
-      absent: absent.map(({ name, address }) => ({ name, address })),
+      absent: absent.slice(0, ABSENT_MAX),
       version: records.version,
       token: tokens.highest,
       page: question.op === 'pull' ? records.page(question.since) : undefined,
@@ -293,6 +305,8 @@ export class Council {
     this.#ranking = undefined
     this.#informed.clear()
     if (this.isSeat) this.#releaseCheck.run()
+    // The roll call that has founded the first term has accounted for them.
+    if (before === undefined) attendance.lostOutdated.clear()
     attendance.noteVacated(before?.seats.length ?? 0)
     attendance.checkQuorum(term, true)
     if (this.#reviewer.state !== 'closed')
@@ -309,7 +323,7 @@ export class Council {
   }
 
   #followOutdated(): void {
-    const isOutdated = this.#parts.attendance.outdated.size > 0
+    const isOutdated = this.#hasRival
     if (isOutdated === this.#wasOutdated) return
     this.#wasOutdated = isOutdated
     for (const listener of this.#listeners) listener()

@@ -23,6 +23,8 @@ export type Question =
 export interface Absentee {
   readonly name: string
   readonly address: string
+  /** It ran 0.10.0, which goes on granting keys whatever the seeds list. */
+  readonly isOutdated?: boolean | undefined
 }
 
 /** The claims that have changed after a version of a table, up to `version`. */
@@ -45,7 +47,7 @@ export interface Answer extends Standing {
   readonly isSought: boolean
   /** Its seeds, if they are a name or a function. */
   readonly source: string
-  /** While it has no term: the members that have failed in silence, and may be a council. */
+  /** The members that have failed in silence, and may grant keys: all while it has no term, else those of 0.10.0. */
   readonly absent: readonly Absentee[]
   /** The version of its table of claims, and the highest fencing token that it knows. */
   readonly version: number
@@ -104,16 +106,22 @@ function readId(value: unknown): string {
 
 function readSeat(value: unknown): Seat {
   const { process, listedBy } = fieldsOf(value)
+  const { name, address } = readAbsentee(value)
   return {
-    ...readAbsentee(value),
+    name,
+    address,
     process: textOf(process),
     listedBy: listedBy === undefined ? undefined : textOf(listedBy),
   }
 }
 
 function readAbsentee(value: unknown): Absentee {
-  const { name, address } = fieldsOf(value)
-  return { name: textOf(name), address: textOf(address) }
+  const { name, address, isOutdated } = fieldsOf(value)
+  return {
+    name: textOf(name),
+    address: textOf(address),
+    isOutdated: isOutdated === true || undefined,
+  }
 }
 
 function readPage(value: unknown): Page {

@@ -39,6 +39,7 @@ export type Obstacle =
       readonly kind: 'absent'
       readonly names: readonly string[]
       readonly addresses: readonly string[]
+      /** The wait ends when the seeds have dropped them. */
       readonly isComplete: boolean
     }
   | { readonly kind: 'no-listing' | 'starting' | 'leases' | 'only-leaves' }
@@ -47,11 +48,7 @@ export type Obstacle =
 export function judgeRollCall(facts: RollCallFacts): Obstacle | undefined {
   const { absent, allowsSplit, hasTerm, outdated, seeds, unheard } = facts
   if (outdated.length > 0) return { kind: 'outdated', names: outdated }
-  if (absent.length > 0 && !allowsSplit) {
-    const names = [...new Set(absent.map(({ name }) => name))]
-    const addresses = [...new Set(absent.map(({ address }) => address))]
-    return { kind: 'absent', names, addresses, isComplete: seeds?.isComplete ?? true }
-  }
+  if (absent.length > 0 && !allowsSplit) return absenceOf(absent, seeds?.isComplete ?? true)
   if (unheard.length > 0) return { kind: 'unheard', names: unheard }
   if (!hasTerm && facts.isSought) return { kind: 'starting' }
   if (allowsSplit) return undefined
@@ -59,6 +56,13 @@ export function judgeRollCall(facts: RollCallFacts): Obstacle | undefined {
   return areSeedsAccounted(seeds, hasTerm)
     ? leasesOf(facts)
     : { kind: 'seeds', names: seeds.silent }
+}
+
+export function absenceOf(absent: readonly Absentee[], isListed: boolean): Obstacle {
+  const names = [...new Set(absent.map(({ name }) => name))]
+  const addresses = [...new Set(absent.map(({ address }) => address))]
+  const isComplete = isListed && !absent.some(({ isOutdated }) => isOutdated)
+  return { kind: 'absent', names, addresses, isComplete }
 }
 
 /** Two cold starts with fixed seeds share a seed if each reaches more of them than it misses. */

@@ -194,7 +194,9 @@ class RollCall {
     const seats = seatsOf(answers).filter(
       (seat) => !isIn(answers)(seat) && !attendance.hasEnded(seat),
     )
-    const reported = hasTerm ? [] : [...answers.values()].flatMap(({ absent }) => absent)
+    const reported = [...answers.values()]
+      .flatMap(({ absent }) => absent)
+      .filter(({ isOutdated }) => isOutdated || !hasTerm)
     const silent = [...attendance.silent.filter((one) => !attendance.isExcused(one)), ...reported]
     return [
       ...seats,
@@ -211,7 +213,8 @@ class RollCall {
   /** A seat fences itself only if these seeds have listed it. Both sides may be dropped, so they must list one of ours. */
   #isDelisted(missing: Seat | Absentee): boolean {
     const { listing } = this.#parts
-    if ('process' in missing && missing.listedBy !== listing.source) return false
+    if ('process' in missing ? missing.listedBy !== listing.source : missing.isOutdated)
+      return false
     const isOurs = (address: string) => this.#listed?.targetByAddress.has(address)
     return listing.isDelisted(missing.address) && [...this.#present()].some(isOurs)
   }

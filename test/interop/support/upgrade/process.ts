@@ -46,6 +46,10 @@ export class Process {
     return this.#program.lines.filter((line) => !line.startsWith('{'))
   }
 
+  pause(): void {
+    this.#program.signal('SIGSTOP')
+  }
+
   async kill(): Promise<void> {
     await this.#program.stop('SIGKILL')
   }
