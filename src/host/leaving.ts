@@ -2,11 +2,11 @@
 // than the one before, and lasts until the work that needs the rest is done.
 //
 //   state       no longer admits                 waits for
-//   finishing   jobs, requests for any member    handlers
+//   finishing   jobs, requests for any member    handlers, listeners and loops
 //   stopping    (aborts all sections' signals)   jobs and sections
 //   draining    locks                            the last sections, and queued messages
 //   announcing  writes, events, relayed topics   the members to hold these, and to learn of the leave
-//   flushing    `publish`                        answers and receipts
+//   flushing    `publish`                        answers, receipts and the last listeners
 //
 // Invariant: the first three states end before the time limit, so work that never ends cannot prevent
 // the announcement. Members send requests by name until they receive it, so a busy node never becomes
@@ -17,6 +17,7 @@ import type { Config, Millis, Reads } from '../core/index.ts'
 import type { Logger } from './api/node-api.ts'
 import type { Unfinished } from './api/waiting-api.ts'
 import type { Commands } from './base/async/commands.ts'
+import { OpenListeners } from './base/async/open-listeners.ts'
 import { nextIteration, pause, waitAtMost } from './base/async/waiting.ts'
 import type { Clock } from './base/clock.ts'
 import type { Coordination } from './coordination/coordination.ts'
@@ -67,6 +68,7 @@ interface Leaving extends LeavingParts, LeaveLimits {
   /** Queues that do not move delay the announcement until this time. */
   readonly queuesEndMs: Millis
   readonly leftMs: () => Millis
+  readonly listeners: OpenListeners
 }
 
 /** The waits of a state, in their order; undefined where there is nothing to wait for. */
@@ -88,6 +90,7 @@ export async function leaveCluster(
     queuesEndMs,
     runsEndMs: () => Math.max(queuesEndMs, workEndMs - lateHandlers.longestMs),
     leftMs: () => Math.max(0, Math.floor(endMs - clock.now())),
+    listeners: OpenListeners.of(clock),
     ...parts,
   }
   // A node without work announces its leave before `leave()` returns.
@@ -106,14 +109,16 @@ function* states(leaving: Leaving): Waits {
 }
 
 function* finishing(leaving: Leaving): Waits {
-  const { clock, coordination, messenger } = leaving
+  const { clock, coordination, listeners, messenger } = leaving
   const earlier = messenger.requests.leave()
   coordination.leases.refuseJobs()
   if (leaving.needsJoin()) yield finishJoin(leaving)
   leaving.joining.stop()
   if (coordination.ownership.leave()) yield listenersCalled(clock)
   coordination.enterFinishing(leaving)
-  yield poll(leaving, leaving.workEndMs, () => earlier.working === 0)
+  yield poll(leaving, leaving.queuesEndMs, () => listeners.queued === 0)
+  const begun = listeners.countPresent()
+  yield poll(leaving, leaving.workEndMs, () => earlier.working + begun.working === 0)
 }
 
 /** Continues at once after the last run, before a loop can begin its next section. */
@@ -147,11 +152,12 @@ function* announcing(leaving: Leaving): Waits {
 }
 
 function* flushing(leaving: Leaving): Waits {
-  const { clock, leftMs, messenger } = leaving
+  const { clock, leftMs, listeners, messenger } = leaving
   const within = (ms: Millis) => clock.now() + Math.min(ms, leftMs())
   yield waitAtMost(clock, { timeoutMs: Math.min(FINISH_MS, leftMs()) }, messenger.finish())
   yield poll(leaving, within(FINISH_MS), () => isIdle(leaving))
   yield poll(leaving, within(TUNNELS_MS), leaving.endTunnels())
+  yield poll(leaving, within(leftMs()), () => listeners.working + listeners.queued === 0)
 }
 
 /** Work that never ends must not take the time of the subscribers, or they would report a gap. */
@@ -195,11 +201,13 @@ function poll(leaving: Leaving, untilMs: Millis, isDone: () => boolean): Promise
   return isOver() ? undefined : wait()
 }
 
-function isIdle({ coordination, drain }: Leaving, ignored?: Partial<Unfinished>): boolean {
+function isIdle(leaving: Leaving, ignored?: Partial<Unfinished>): boolean {
+  const { coordination, drain, listeners } = leaving
   const [work, needless] = [drain(), coordination.needless()]
   const messages = Math.max(0, work.messages - needless.messages)
   const requests = Math.max(0, work.requests - needless.requests)
-  return isNone({ ...work, messages, requests, ...ignored }) && coordination.isHandedOver
+  const handlers = work.handlers + listeners.working
+  return isNone({ ...work, handlers, messages, requests, ...ignored }) && coordination.isHandedOver
 }
 
 function isNone(unfinished: Unfinished): boolean {
@@ -209,8 +217,10 @@ function isNone(unfinished: Unfinished): boolean {
 function report(leaving: Leaving): Unfinished | undefined {
   const { machine, timeoutMs } = leaving
   const writes = machine.unconfirmedWrites
+  const calls = leaving.messenger.unfinished()
   const unfinished = {
-    ...leaving.messenger.unfinished(),
+    ...calls,
+    handlers: calls.handlers + leaving.listeners.working,
     ...leaving.coordination.unfinished(),
     events: leaving.broadcasting.drain().events + machine.unsent,
     ...(writes > 0 && { writes }),

@@ -6,6 +6,7 @@ import { HearsayError, type Millis } from '../core/index.ts'
 import type { Unfinished } from './api/waiting-api.ts'
 import type { Assembly } from './assembly.ts'
 import { ENDED, onAbort } from './base/async/on-abort.ts'
+import { OpenListeners } from './base/async/open-listeners.ts'
 import { IGNORED } from './base/async/waiting.ts'
 import { Deadlines } from './base/deadline.ts'
 import { isError } from './base/thrown.ts'
@@ -77,6 +78,7 @@ export class Runtime {
 
   /** Leaves the cluster once, even if called again, then closes the node. */
   leave(timeoutMs: Millis = this.#parts.leaveTimeoutMs): Promise<Unfinished | undefined> {
+    OpenListeners.of(this.#parts.clock).leaveCalls++
     this.#leaving ??= this.#leaveAndClose(timeoutMs)
     return this.#leaving
   }

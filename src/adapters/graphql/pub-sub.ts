@@ -20,7 +20,7 @@ import { globOf } from './glob.ts'
 /** Carries every event with its name, to the members that subscribe to a pattern. */
 const ALL_EVENTS = 'graphql*'
 
-type Listener = (payload: unknown) => void
+type Listener = (payload: unknown) => unknown
 type Triggers = string | readonly string[]
 
 interface Trigger {
@@ -142,7 +142,9 @@ export class HearsayPubSub extends PubSubEngine implements GraphqlMethods {
     const report = (error: unknown) => reportError(this.#node, `graphql ${name}`, error)
     const deliver = (channel: string, event: Uint8Array) => {
       const value = decodeEvent(event, { channel, pattern }, this.#options, report)
-      for (const listener of [...listenerById.values()]) listener(value)
+      const open = [...listenerById.values()].flatMap((listener) => listener(value) ?? [])
+      // The node waits for this when it leaves.
+      return open.length > 0 ? Promise.all(open) : undefined
     }
     const stop = isPattern
       ? this.#subscribeToPattern(name, deliver)
@@ -156,7 +158,7 @@ export class HearsayPubSub extends PubSubEngine implements GraphqlMethods {
     const matches = globOf(pattern)
     return this.#allEvents.subscribe(({ payload }) => {
       const { name, event } = splitName(payload)
-      if (matches(name)) deliver(name, event)
+      return matches(name) ? deliver(name, event) : undefined
     })
   }
 

@@ -14,7 +14,7 @@ export interface Waiting {
 
 /** The work that a node could not finish within the time limit of its leave. */
 export interface Unfinished {
-  /** Functions of `onRequest` that were still at work. */
+  /** Functions of `onRequest`, listeners and loops that were still at work. */
   readonly handlers: number
   /** Requests of this node without an answer. */
   readonly requests: number

@@ -2,7 +2,7 @@
 // when they are read. So the memory of a slow reader does not depend on the size of values. Beyond its
 // limit or the budget, all stored changes are dropped, and the next read returns a `gap`.
 
-import { DONE, Reading, type ReadingOptions } from '../base/async/iterator-end.ts'
+import { Reading, type ReadingOptions } from '../base/async/iterator-end.ts'
 import { LatestQueue } from '../base/async/latest-queue.ts'
 import { type Budget, COST_BYTES } from '../base/budget.ts'
 
@@ -77,13 +77,13 @@ export class StateWatch<Change, T> implements AsyncIterableIterator<T | Gap> {
   }
 
   return(): Promise<Result<T>> {
-    this.end()
     this.#clear()
     this.#missed = 0
-    return Promise.resolve(DONE)
+    return this.#reading.return()
   }
 
   [Symbol.asyncIterator](): this {
+    this.#reading.beginLoop()
     return this
   }
 

@@ -78,28 +78,29 @@ test('a section of 4 s that takes no signal is not repeated when only 3 s are le
 })
 
 test.for([
-  ['with', false],
-  ['without', true],
+  [3000, 1000],
+  [3000, 2000],
+  [4200, 3700],
+  [20_000, 19_500],
 ] as const)(
-  'parallel loops of locks %s a stop flag have an item cut off: %s',
-  async ([flag, isCutOff]) => {
+  'parallel loops begin no item of %i ms that is cut off, if one has run for %i ms',
+  async ([itemMs, leaveAtMs]) => {
     await using cluster = await settled({ nodes: 3, options: { logger: false } })
     const node = cluster.node('n1')
-    let [stopping, open] = [false, 0]
+    let open = 0
     const item = async ({ signal }: { signal: AbortSignal }) => {
       signal.throwIfAborted()
       open++
-      await new Promise<void>((done) => cluster.after(3000, done))
+      await new Promise<void>((done) => cluster.after(itemMs, done))
       open--
     }
     const loop = async (key: string) => {
-      while (!stopping) await node.lock(key, item)
+      for (;;) await node.lock(key, item)
     }
     loop('item 1').catch(() => {})
     cluster.after(900, () => void loop('item 2').catch(() => {}))
-    await cluster.run(1000)
-    stopping = flag === 'with'
+    await cluster.run(leaveAtMs)
     await cluster.complete(node.leave())
-    expect(open > 0).toBe(isCutOff)
+    expect(open).toBe(0)
   },
 )

@@ -10,6 +10,7 @@
 
 import type { Clock } from '../clock.ts'
 import { onAbort } from './on-abort.ts'
+import { OpenListeners } from './open-listeners.ts'
 import { SLICE_MS, Slice } from './slice.ts'
 
 /** The result of reading a stream that has ended. */
@@ -32,6 +33,8 @@ export class Reading<T> {
   /** Until when stored values may be read in this iteration of the event loop. */
   #untilMs: number | undefined
   #ignoreSignal = () => {}
+  #open: OpenListeners | undefined
+  #endWork: (() => void) | undefined
 
   constructor(options: ReadingOptions) {
     this.#options = options
@@ -52,15 +55,39 @@ export class Reading<T> {
   /** Gives a value to the reader that has waited longest; false if none waits. */
   hand(value: T): boolean {
     const reader = this.#readers.shift()
-    reader?.({ done: false, value })
-    return reader !== undefined
+    if (reader === undefined) return false
+    this.#endWork ??= this.#open?.begin()
+    reader({ done: false, value })
+    return true
   }
 
   /** Answers a reader with a stored value, or lets it wait. */
   next(kept: T | undefined): Promise<IteratorResult<T, undefined>> {
-    if (kept !== undefined) return this.#pace({ done: false, value: kept })
+    if (kept !== undefined) {
+      this.#endWork ??= this.#open?.begin()
+      return this.#pace({ done: false, value: kept })
+    }
+    this.#rest()
     if (this.#ended) return Promise.resolve(DONE)
     return new Promise((resolve) => this.#readers.push(resolve))
+  }
+
+  /** A loop reads from now on. Unlike a single call of `next`, it always comes back, so `leave()` waits for it. */
+  beginLoop(): void {
+    const { clock } = this.#options
+    this.#open = clock && OpenListeners.of(clock)
+  }
+
+  /** The reader wants no further values. */
+  return(): Promise<typeof DONE> {
+    this.#rest()
+    this.end()
+    return Promise.resolve(DONE)
+  }
+
+  #rest(): void {
+    this.#endWork?.()
+    this.#endWork = undefined
   }
 
   readonly #endIteration = () => {

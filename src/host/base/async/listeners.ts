@@ -3,6 +3,7 @@
 // the others are still called.
 
 import type { Clock } from '../clock.ts'
+import { OpenListeners } from './open-listeners.ts'
 import { PacedQueue } from './paced-queue.ts'
 import { TurnMeter } from './turn-meter.ts'
 
@@ -27,6 +28,7 @@ export class Listeners {
   constructor(parts: ListenersParts) {
     this.#parts = parts
     this.#calls = new PacedQueue(parts.clock)
+    OpenListeners.of(parts.clock).queues.push(this.#calls)
   }
 
   /** Binds a listener to the present async context, and reports its errors. */
@@ -36,7 +38,7 @@ export class Listeners {
       onThrow?.()
       onError(error, subject)
     }
-    const call = caught(listener, report, TurnMeter.of(clock))
+    const call = caught(listener, report, clock)
     return bindContext?.(call) ?? call
   }
 
@@ -46,24 +48,35 @@ export class Listeners {
   }
 }
 
-/** Returns a function that calls the listener, and reports its errors. */
+/**
+ * Returns a function that calls the listener, and reports its errors. It returns a promise, which never rejects,
+ * if the listener goes on. With the clock of a node, that node counts the listener until then.
+ */
 export function caught<T>(
   listener: (value: T) => void,
   report: (error: unknown) => void,
-  meter?: TurnMeter,
+  clock?: Clock,
 ) {
+  const meter = clock && TurnMeter.of(clock)
+  const open = clock && OpenListeners.of(clock)
   // The stack of its errors is cut at this name (`log-text.ts`).
-  return function hearsayCallsListener(value: T): void {
+  return function hearsayCallsListener(value: T): Promise<void> | undefined {
     try {
+      const leaveCalls = open?.leaveCalls
       const result: unknown = listener(value)
-      if (!isThenable(result)) return
-      const end = meter?.beginCall()
-      Promise.resolve(result).then(end, (error) => {
-        end?.()
+      if (!isThenable(result)) return undefined
+      const endCall = meter?.beginCall()
+      const endWork = open?.leaveCalls === leaveCalls ? open?.begin() : undefined
+      const end = () => {
+        endCall?.()
+        endWork?.()
+      }
+      return Promise.resolve(result).then(end, (error) => {
+        end()
         report(error)
       })
     } catch (error) {
-      report(error)
+      return void report(error)
     }
   }
 }

@@ -2,7 +2,7 @@
 // events are dropped, and the next read returns a `gap` with their number.
 
 import type { NodeEvent, NodeEventKind } from '../../api/event-api.ts'
-import { DONE, Reading, type ReadingOptions } from '../../base/async/iterator-end.ts'
+import { Reading, type ReadingOptions } from '../../base/async/iterator-end.ts'
 import { type Budget, COST_BYTES } from '../../base/budget.ts'
 
 export const EVENTS_MAX = 1024
@@ -70,13 +70,13 @@ export class EventStream implements AsyncIterableIterator<NodeEvent> {
   }
 
   return(): Promise<Result> {
-    this.end()
     this.#events = []
     this.#missed = 0
-    return Promise.resolve(DONE)
+    return this.#reading.return()
   }
 
   [Symbol.asyncIterator](): this {
+    this.#reading.beginLoop()
     return this
   }
 

@@ -2,7 +2,7 @@
 
 import type { SubscribeOptions, TypedMessage } from '../../api/messages-api.ts'
 import { checkNumber, checkWaiting } from '../../base/arguments.ts'
-import { DONE, Reading } from '../../base/async/iterator-end.ts'
+import { Reading } from '../../base/async/iterator-end.ts'
 import { type Budget, COST_BYTES } from '../../base/budget.ts'
 import type { Clock } from '../../base/clock.ts'
 import { checkNames } from '../../base/option-names.ts'
@@ -122,12 +122,12 @@ export class MessageStream implements AsyncIterableIterator<TypedMessage<unknown
   }
 
   return(): Promise<Result> {
-    this.end()
     this.#clear()
-    return Promise.resolve(DONE)
+    return this.#reading.return()
   }
 
   [Symbol.asyncIterator](): this {
+    this.#reading.beginLoop()
     return this
   }
 

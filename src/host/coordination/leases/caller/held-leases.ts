@@ -39,6 +39,9 @@ export class HeldLeases {
   #awaited = new Set<Lease>()
   #leave: LeaveLimits | undefined
   #leaveSinceMs: Millis = 0
+  #haveHandlersEnded = false
+  /** The leases that belong to no lock. */
+  #jobs = 0
 
   constructor(clock: Clock, budget: Budget) {
     this.#budget = budget
@@ -56,6 +59,7 @@ export class HeldLeases {
 
   add(lease: Lease, call: Call): void {
     this.#callByLease.set(lease, call)
+    if (call.kind !== 'lock') this.#jobs++
     this.#budget.add(COST_BYTES.lease)
     if (this.#leave !== undefined) this.#abortSoon(lease, this.#leave)
   }
@@ -64,6 +68,7 @@ export class HeldLeases {
     const call = this.#callByLease.get(lease)
     if (call === undefined) return
     this.#callByLease.delete(lease)
+    if (call.kind !== 'lock') this.#jobs--
     this.#budget.remove(COST_BYTES.lease)
     if (releasedRun && this.released.push(releasedRun) > RELEASED_MAX) this.released.shift()
     if (this.#leave === undefined) return
@@ -75,24 +80,21 @@ export class HeldLeases {
   }
 
   /**
-   * Estimates the time that the next section of the same work needs. The whole duration counts if an abort may not
-   * shorten it. Otherwise twice the overrun (the time from abort to end) is enough, since a late section gets its abort
-   * when half of the remaining time is over. Examples with a `leaveTimeoutMs` of 5000, and an abort after 1000 ms:
+   * Estimates the time that the next section of the same work needs. The whole duration counts, unless the section
+   * has stopped at once at its signal, or fits into no leave. A handler or job may still need a short section of the
+   * same helper then, so twice the overrun (the time from abort to end) is enough. With a `leaveTimeoutMs` of 5000:
    *
-   *   took its signal   began              ended                         needs
-   *   no                at any time        after 3000 ms                 3000 ms, the whole
-   *   no                a minute earlier   800 ms into the leave         800 ms, as the whole fits into no leave
-   *   yes               before the leave   300 ms after its abort        600 ms
-   *   yes               during the leave   20 ms after its abort         40 ms, as it stopped at once
-   *   yes               during the leave   300 ms after its abort        1300 ms, the whole
-   *   yes               during the leave   after 400 ms, with no abort   400 ms, the whole
+   *   took its signal   began              ended                       needs
+   *   either            at any time        after 3000 ms               3000 ms, the whole
+   *   yes               at any time        20 ms after its abort       40 ms, as it stopped at once
+   *   yes               a minute earlier   300 ms after its abort      600 ms; the whole if only sections run
+   *   no                a minute earlier   800 ms into the leave       800 ms; the whole if only sections run
    */
   #noteDuration(work: string, { ageMs, overrunMs, wasAborted }: Lease, leave: LeaveLimits): void {
     const leaveMs = this.#clock.now() - this.#leaveSinceMs
-    const countsWhole =
-      overrunMs === undefined
-        ? ageMs <= leave.timeoutMs
-        : ageMs <= leaveMs && !(wasAborted && overrunMs <= AT_ONCE_MS)
+    const hasStopped = wasAborted && overrunMs !== undefined && overrunMs <= AT_ONCE_MS
+    const runOnlySections = this.#haveHandlersEnded && this.#jobs === 0
+    const countsWhole = !hasStopped && (ageMs <= leave.timeoutMs || runOnlySections)
     const tookMs = countsWhole ? ageMs : Math.min(ageMs, leaveMs, 2 * (overrunMs ?? ageMs))
     this.#tookMsByWork.set(work, Math.max(tookMs, this.#tookMsByWork.get(work) ?? 0))
   }
@@ -116,6 +118,7 @@ export class HeldLeases {
 
   abortAll(): void {
     const error = leaving()
+    this.#haveHandlersEnded = true
     for (const lease of this) lease.abortWithNode(error)
     this.#awaited = new Set(this)
   }
