@@ -27,7 +27,7 @@ interface Load {
 
 /** Microseconds for one hit. */
 async function costOf({ members, clients, turnover }: Load): Promise<number> {
-  const node = await createNode({ name: 'n0', bind: '127.0.0.1:0', logger: false })
+  const node = await createNode({ name: 'n0', bind: '127.0.0.1:0', plaintext: true, logger: false })
   const store = expressStore(node, 'api')
   const others = fork(new URL('limits/worker.js', import.meta.url), [node.address, `${members}`])
   await once(others, 'message')

@@ -53,6 +53,7 @@ async function tunnelBytes(): Promise<number> {
         await createNode({
           name: `n${nodes.length}`,
           bind: '127.0.0.1:0',
+          plaintext: true,
           logger: false,
           join,
           tcpOnly,

@@ -17,7 +17,12 @@ export type Result = Readonly<Record<'cpuUs' | 'tookMs' | 'heapMiB', number>>
 
 holdApplicationHeap()
 const join = process.argv.slice(2)
-const node = await createNode({ name: `n${join.length}`, bind: '127.0.0.1:0', join })
+const node = await createNode({
+  name: `n${join.length}`,
+  bind: '127.0.0.1:0',
+  plaintext: true,
+  join,
+})
 const room = node.presence('lobby')
 const tracked: Tracked[] = []
 const changes = new EventEmitter()

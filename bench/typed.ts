@@ -52,8 +52,18 @@ const WAYS = [
   { name: 'a schema of valibot', read: byValue, type: { schema: VALIBOT } },
 ]
 
-const publisher = await createNode({ name: 'a', bind: '127.0.0.1:0', logger: false })
-const subscriber = await createNode({ name: 'b', bind: '127.0.0.1:0', logger: false })
+const publisher = await createNode({
+  name: 'a',
+  bind: '127.0.0.1:0',
+  plaintext: true,
+  logger: false,
+})
+const subscriber = await createNode({
+  name: 'b',
+  bind: '127.0.0.1:0',
+  plaintext: true,
+  logger: false,
+})
 await publisher.join(subscriber.address)
 let received = 0
 

@@ -7,6 +7,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import './own-state.mjs'
 import { manifest } from './entries.mjs'
 import { checkContents } from './package/contents.mjs'
 import { install, MAIN_JOB, pack, peersOf, repository } from './package/installs.mjs'

@@ -3,6 +3,7 @@
 //   npm run matrix [-- 22 26 bun deno pnpm yarn wine] [--quick] [--without-root]
 // Ends with 77 if none was available.
 
+import './own-state.mjs'
 import { CONSUMERS, underConsumer } from './matrix/consumers.mjs'
 import { underNode } from './matrix/node.mjs'
 import { underWine } from './matrix/wine.mjs'

@@ -9,6 +9,7 @@ import { join, resolve } from 'node:path'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
+import './own-state.mjs'
 import { startBrowser } from './browser.mjs'
 import { serveCrowd } from './crowd.mjs'
 

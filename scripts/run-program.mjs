@@ -5,6 +5,7 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { constants } from 'node:os'
+import './own-state.mjs'
 import { programs } from './programs.mjs'
 
 const [folder, name, ...options] = process.argv.slice(2)

@@ -43,7 +43,14 @@ export async function openAmong(
   tags = TAGS,
 ): Promise<OpenNode> {
   let crowd: Crowd | undefined
-  const given = { name: 'me', bind: '127.0.0.1:0', logger: false, membersMax: 100_000, ...options }
+  const given = {
+    name: 'me',
+    bind: '127.0.0.1:0',
+    plaintext: true,
+    logger: false,
+    membersMax: 100_000,
+    ...options,
+  }
   const node = await openNode(given as NodeOptions, (config, parts) => {
     const core = new Core(config, parts)
     const around = new Crowd(core)

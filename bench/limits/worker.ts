@@ -7,7 +7,10 @@ import { expressStore } from 'hearsay/limits'
 const [, , join = '', members] = process.argv
 process.on('disconnect', () => process.exit())
 for (let i = 1; i < Number(members); i++) {
-  expressStore(await createNode({ name: `n${i}`, bind: '127.0.0.1:0', join, logger: false }), 'api')
+  expressStore(
+    await createNode({ name: `n${i}`, bind: '127.0.0.1:0', plaintext: true, join, logger: false }),
+    'api',
+  )
   // Each member connects to all others, and they share one thread.
   await sleep(5 * i)
 }

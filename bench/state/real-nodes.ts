@@ -21,15 +21,20 @@ export async function measureCatchingUp(rounds: number): Promise<void> {
   const costs: number[] = []
   for (let at = 0; at < Math.min(3, rounds); at += 1) {
     progress(`catching up: round ${at + 1}`)
-    const a = await createNode({ name: 'a', bind: '127.0.0.1:0' })
-    const b = await createNode({ name: 'b', bind: '127.0.0.1:0', join: a.bound })
+    const a = await createNode({ name: 'a', bind: '127.0.0.1:0', plaintext: true })
+    const b = await createNode({ name: 'b', bind: '127.0.0.1:0', plaintext: true, join: a.bound })
     await b.ready()
     await Promise.all([a, b].map(fill))
     await until(() => hasAll(a) && hasAll(b))
     // Both have just sent 5 of their 8 MiB a second. A join right now would measure that limit.
     await sleep(1000)
     const [from, cpu] = [performance.now(), cpuMs()]
-    const late = await createNode({ name: 'late', bind: '127.0.0.1:0', join: a.bound })
+    const late = await createNode({
+      name: 'late',
+      bind: '127.0.0.1:0',
+      plaintext: true,
+      join: a.bound,
+    })
     await until(() => hasAll(late))
     times.push(performance.now() - from)
     costs.push(cpuMs() - cpu)
@@ -87,7 +92,7 @@ async function startAll(): Promise<readonly Node[]> {
   const nodes: Node[] = []
   for (let i = 0; i < NODES; i += 1) {
     const join = nodes.slice(0, 1).map(({ bound }) => bound)
-    nodes.push(await createNode({ name: `node-${i}`, bind: '127.0.0.1:0', join }))
+    nodes.push(await createNode({ name: `node-${i}`, bind: '127.0.0.1:0', plaintext: true, join }))
   }
   await until(() => nodes.every((node) => node.members().length === NODES))
   await sleep(2000)

@@ -39,8 +39,8 @@ export function repository(folder) {
 
 /** What people install the package for: two nodes meet, and one hears what the other says. */
 export const MAIN_JOB = `import { createNode } from 'hearsay'
-const one = await createNode({ name: 'one', bind: '127.0.0.1:0' })
-const other = await createNode({ name: 'other', bind: '127.0.0.1:0', join: [one.address] })
+const one = await createNode({ name: 'one', label: 'test', bind: '127.0.0.1:0' })
+const other = await createNode({ name: 'other', label: 'test', bind: '127.0.0.1:0', join: [one.address] })
 await other.ready()
 const heard = new Promise((resolve) => one.on('user', (event) => resolve(event.text)))
 await other.broadcast('greeting', 'hello')

@@ -57,11 +57,7 @@ export const commandRows: readonly CommandRow[] = [
         flags: '--check-backup <file>',
         help: 'count the values in a copy of hearsay.state, and exit; exit code 1 if it is damaged, or of another --name or --label',
       },
-      {
-        flags: '--key <base64>',
-        help: 'encryption key; other users can see it, so prefer HEARSAY_KEY or --keyring-file',
-        repeats: true,
-      },
+      { flags: '--key <base64>', help: 'refused, since all users could read it', hidden: true },
       {
         flags: '--record <file>',
         help: 'record all input for hearsay sim replay, up to 256 MiB; the file must not exist',

@@ -8,8 +8,6 @@ import { isLoopback } from './http/loopback.ts'
 import type { Finding } from './http/shapes.ts'
 
 export interface ExposureFacts {
-  /** Gossip can be reached from other machines. */
-  readonly isExposed: boolean
   readonly hasKey: boolean
   readonly acceptsPlaintext: boolean
   readonly sendsPlaintext: boolean
@@ -33,15 +31,14 @@ interface ExposureRow {
 
 const rows = {
   unencrypted: {
-    applies: ({ isExposed, hasKey }) => isExposed && !hasKey,
+    applies: ({ hasKey }) => !hasKey,
     check: 'encryption',
     find: warning,
-    says: () =>
-      'gossip is not encrypted: anyone who can reach the port can join, read and forge messages',
-    fix: '(umask 077; hearsay keygen > keys); then --keyring-file keys on every member',
+    says: () => 'plaintext is set: anyone who can reach the port can join, read and forge messages',
+    fix: 'give all members a key, as docs/production/security.md shows for a running cluster',
   },
   'plaintext-accepted': {
-    applies: ({ isExposed, hasKey, acceptsPlaintext }) => isExposed && hasKey && acceptsPlaintext,
+    applies: ({ hasKey, acceptsPlaintext }) => hasKey && acceptsPlaintext,
     check: 'encryption',
     find: warning,
     says: () =>
@@ -49,7 +46,7 @@ const rows = {
     fix: 'when every member has a key, restart without --no-verify-incoming',
   },
   'plaintext-sent': {
-    applies: ({ isExposed, hasKey, sendsPlaintext }) => isExposed && hasKey && sendsPlaintext,
+    applies: ({ hasKey, sendsPlaintext }) => hasKey && sendsPlaintext,
     check: 'encryption',
     find: warning,
     says: () => 'this member has a key, but sends unencrypted messages',
@@ -110,7 +107,7 @@ const NOT_OPEN: HostExposure = { isKeyListed: false, isApiExposed: false, trusts
 export function exposureFactsOf(node: Node, host = NOT_OPEN): ExposureFacts {
   const { dataDir } = node.config()
   const openDataFolder = openFolder(typeof dataDir === 'string' ? dataDir : undefined)
-  return { ...host, ...encryptionOf(node), isExposed: isGossipExposed(node), openDataFolder }
+  return { ...host, ...encryptionOf(node), openDataFolder }
 }
 
 /** Tells whether other machines can reach the gossip port. */
@@ -121,10 +118,9 @@ export function exposuresOf(facts: ExposureFacts): readonly Exposure[] {
   return exposureNames.filter((name) => rows[name].applies(facts))
 }
 
-/** Returns the exposures as findings, except for a missing key, which member checks report. */
+/** Returns the exposures as findings. */
 export function exposureFindings(facts: ExposureFacts): readonly Finding[] {
-  const found = exposuresOf(facts).filter((name) => name !== 'unencrypted')
-  return found.map((name) => {
+  return exposuresOf(facts).map((name) => {
     const { find, check, says, fix }: ExposureRow = rows[name]
     return find(check, says(facts), fix)
   })

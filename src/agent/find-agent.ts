@@ -2,9 +2,10 @@
 // agent in this user's state folder, else the next one there that listens. The token comes from
 // the environment or from that folder.
 
+import { stateFolder } from '../node/state-folder.ts'
 import { CommandError, DEFAULT_HTTP_PORT, type Environment, exits } from './contract.ts'
+import { type AgentEntry, readToken, runningAgents } from './settings/agent-entries.ts'
 import { readSecretFile } from './settings/secret-file.ts'
-import { type AgentEntry, readToken, runningAgents, stateFolder } from './settings/state-folder.ts'
 import { listed, visible } from './terminal/text.ts'
 
 /** The address of an agent, and the token for it. */

@@ -9,6 +9,7 @@ import type { Node } from '../host/api/node-api.ts'
 import { realClock } from '../host/base/clock.ts'
 import { checkNode } from '../host/base/texts.ts'
 import { visible } from '../host/base/visible.ts'
+import { stateFolder } from '../node/state-folder.ts'
 import { DEFAULT_HTTP_PORT } from './contract.ts'
 import { EMBEDDED_PAGES } from './http/embedded-pages.ts'
 import { mount } from './http/mount.ts'
@@ -16,7 +17,7 @@ import { NodeSide } from './http/node-side.ts'
 import { pagesOf } from './http/pages.ts'
 import { startServer } from './http/server.ts'
 import { configRowsOf } from './lifecycle/config-rows.ts'
-import { enterAgent, stateFolder } from './settings/state-folder.ts'
+import { enterAgent } from './settings/agent-entries.ts'
 
 /** Options of `serveAgent`. */
 export interface ServeOptions {
@@ -110,7 +111,7 @@ function enter(entry: {
 }): () => void {
   const { node, ...rest } = entry
   try {
-    const folder = stateFolder(process.env, process.platform)
+    const folder = stateFolder()
     return enterAgent(folder, { ...rest, name: node.name, pid: process.pid })
   } catch (error) {
     process.emitWarning(

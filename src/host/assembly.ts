@@ -19,9 +19,9 @@ import { Driver } from './driver.ts'
 import { guardedClock } from './guarded-clock.ts'
 import { FirstContact } from './members/first-contact.ts'
 import { Founding } from './members/founding.ts'
+import { LocalProjects } from './members/local-projects.ts'
 import { MemberLog } from './members/member-log.ts'
 import { aliveCount, Reader } from './members/member-reads.ts'
-import { MissingKey } from './members/missing-key.ts'
 import { Readiness } from './members/readiness.ts'
 import { Joining } from './members/seed-joiner.ts'
 import { SeedSearch } from './members/seed-search.ts'
@@ -81,17 +81,16 @@ function addBase(given: NodeParts) {
 }
 
 function addJoining(parts: ReturnType<typeof addBase>) {
-  const { clock, config, limits, logger, machine, seeds, selfName } = parts
+  const { clock, limits, logger, machine, seeds, selfName } = parts
   const alive = () => aliveCount(machine)
   const search = new SeedSearch(parts)
-  const missingKey = new MissingKey(parts)
+  const projects = new LocalProjects(parts)
   const joining = new Joining({
     ...parts,
     hasOthers: () => alive() > 1,
     dialled: () => machine.dialled(),
     isSeed: () => search.isSelfSeed,
-    hasKey: config.keyring.length > 0,
-    onIgnored: (failures) => missingKey.rejectedBy(failures),
+    ownFailures: (failures) => projects.ownFailures(failures),
   })
   joining.resolved.on((targets, { isWhole }) => isWhole && search.seedsResolved(targets))
   const readiness = new Readiness({

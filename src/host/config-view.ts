@@ -5,7 +5,7 @@ import type { NodeParts } from './node-parts.ts'
 
 /** All protocol options and the node's identity; `encrypted` stands for the keyring. */
 export function plainConfig(
-  { config, transport, seeds, told, state, aloneAfterMs, splitBrain }: NodeParts,
+  { config, transport, seeds, told, state, aloneAfterMs, splitBrain, hasAutomaticKey }: NodeParts,
   address: string,
 ): Readonly<Record<string, unknown>> {
   const names = Object.keys(optionTable).filter((name): name is OptionName => name in config)
@@ -19,6 +19,7 @@ export function plainConfig(
     label: config.label,
     encrypted: config.keyring.length > 0,
     keys: config.keyring.length,
+    ...(hasAutomaticKey && { automaticKey: true }),
     join: [...seeds],
     ...(aloneAfterMs !== undefined && { aloneAfterMs }),
     ...(splitBrain && { splitBrain }),

@@ -37,6 +37,8 @@ export interface NodeParts {
   readonly listedBy?: readonly string[] | undefined
   readonly aloneAfterMs?: Millis | undefined
   readonly splitBrain?: 'allow' | undefined
+  /** The key is the user's automatic one, which other projects on this machine may lack. */
+  readonly hasAutomaticKey?: boolean | undefined
   /** A sentence for failed joins, if this node could not take the default port. */
   readonly portAdvice?: string | undefined
   /** Left out if the address in the configuration never changes. */

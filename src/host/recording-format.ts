@@ -26,6 +26,8 @@ export interface RecordingHead {
   readonly seed: number
   /** The number of encryption keys. A replay needs them again. */
   readonly keys: number
+  /** The key was the user's automatic one, which a replay finds itself. */
+  readonly hasAutomaticKey?: boolean | undefined
   readonly options: CoreOptions
 }
 
@@ -37,7 +39,7 @@ export interface Recording extends RecordingHead {
   readonly isCut: boolean
 }
 
-export interface RecordingParts {
+export interface RecordingParts extends Pick<RecordingHead, 'hasAutomaticKey'> {
   readonly config: Config
   readonly seed: number
   /** Takes one line without its end. */
@@ -76,9 +78,9 @@ export function recordable(config: Config): Config {
 
 /** Returns `machine` with every input and every status change written down. */
 export function recorded(machine: Machine & Reads, parts: RecordingParts): Machine & Reads {
-  const { config, seed, write } = parts
+  const { config, seed, write, hasAutomaticKey } = parts
   const { keyring, ...options } = config
-  write(jsonOf({ format: FORMAT, seed, keys: keyring.length, options }))
+  write(jsonOf({ format: FORMAT, seed, keys: keyring.length, hasAutomaticKey, options }))
   return withStep(machine, (now, input) => {
     write(recordedLine({ now, input }))
     const effects = machine.step(now, input)

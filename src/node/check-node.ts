@@ -9,8 +9,9 @@ import { checkDataFolder, type StateFile } from './data-folder.ts'
 import { readText } from './dns.ts'
 import { machineAddresses } from './interfaces.ts'
 import { systemNames } from './names.ts'
-import { type Plan, readOptions } from './options.ts'
+import { readOptions } from './options.ts'
 import { ownAddresses } from './own-names.ts'
+import type { Plan } from './plan.ts'
 import { DEFAULT_PORT } from './transport.ts'
 
 const ANY = Uint8Array.of(0, 0, 0, 0)

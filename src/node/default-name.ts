@@ -5,7 +5,7 @@
 import type { Address } from '../core/index.ts'
 import { ipKind } from './address-text.ts'
 import { nodeCrypto } from './builtins.ts'
-import type { Plan } from './options.ts'
+import type { Plan } from './plan.ts'
 import { DEFAULT_PORT } from './transport.ts'
 
 /** Leaves room for a digest and a port within the 128 characters of a name. */

@@ -96,7 +96,7 @@ export async function writeWhole(path: string, bytes: Uint8Array): Promise<void>
  * Waits until a file is on the disk. The handles of Yarn's Plug'n'Play lack both methods, so their
  * descriptor is synced instead. The method comes first, since `node --permission` may allow only it.
  */
-async function flush(file: FileHandle, method: 'sync' | 'datasync'): Promise<void> {
+export async function flush(file: FileHandle, method: 'sync' | 'datasync'): Promise<void> {
   try {
     await file[method]()
   } catch (error) {

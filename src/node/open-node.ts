@@ -27,17 +27,16 @@ import {
   type OpenedDisk,
   realClock,
   startNode,
-  type Transport,
 } from '../host/index.ts'
-import { ipKind } from './address-text.ts'
 import { findAddress } from './address-watch.ts'
 import { NodeCipher, nonceSource } from './cipher.ts'
 import { openDataFolder } from './data-folder.ts'
 import { defaultName, withOwnIdentity } from './default-name.ts'
 import { nodeBudget } from './heap.ts'
 import { readKeyText } from './key-text.ts'
-import { LABEL_CAUTION } from './label-advice.ts'
-import { type Plan, readOptions } from './options.ts'
+import { readOptions } from './options.ts'
+import type { Plan } from './plan.ts'
+import { seedRefusal, withProtection } from './protected-mode.ts'
 import { seedResolver } from './resolve.ts'
 import { Tcp } from './tcp.ts'
 import { bindNodeTransport, DEFAULT_PORT } from './transport.ts'
@@ -71,7 +70,7 @@ export async function openNode(
   makeMachine: MakeMachine,
   extras: OpenExtras = {},
 ): Promise<Node> {
-  const plan = withOwnIdentity(readOptions(options), hostname())
+  const plan = await withProtection(withOwnIdentity(readOptions(options), hostname()))
   throwIfAborted(plan.signal)
   const clock = realClock()
   const self = { name: plan.name }
@@ -127,6 +126,7 @@ async function openOn(opened: OpenedDisk | undefined, opening: Opening): Promise
     const resolve = seedResolver({
       ...families,
       logger,
+      refusal: plan.hasAutomaticKey ? (address) => seedRefusal(plan, address) : undefined,
       findSeeds: plan.findSeeds && bindContext(plan.findSeeds),
       onAddresses: async (seed, addresses) => {
         // A later call of `join` must not move a node that members reach already.
@@ -136,7 +136,6 @@ async function openOn(opened: OpenedDisk | undefined, opening: Opening): Promise
       preferred: bind.host === undefined ? () => familyOf(told.address) : undefined,
       ourselves: (address) => (told.leadsHere(address) ? told.address : undefined),
     })
-    logExposure(config, transport, logger)
     logMissingSeeds(plan, logger)
     const isDevelopment = process.env.NODE_ENV !== 'production'
     const readKey = readKeyText
@@ -185,23 +184,6 @@ function configFor({ plan, self }: Opening, advertise: Address, boundPort: numbe
 function portAdvice({ bind }: Plan, { port }: Address): string | undefined {
   if (bind.port !== undefined || port === DEFAULT_PORT) return undefined
   return `This node took port ${port}, since ${DEFAULT_PORT} was not free; if another program has that port, name a free one in bind and join on all members`
-}
-
-/** Logs a warning if the node is open to others: plaintext is allowed, but never silent. */
-function logExposure(config: Config, { bound }: Transport, logger: Logger): void {
-  const isOpen = ipKind(bound.ip) !== 'loopback'
-  if (isOpen && config.keyring.length === 0) {
-    logger.warn(
-      { bind: bound.toString() },
-      'no keyring: anyone who can reach this address can read and change the cluster; set keyring to a key from `hearsay keygen`, or bind 127.0.0.1',
-    )
-  }
-  if (isOpen && config.label === '') {
-    logger.info(
-      {},
-      `no label: nodes of another cluster can join by accident; set label, but ${LABEL_CAUTION}`,
-    )
-  }
 }
 
 /** `aloneAfterMs` shows that a cluster was meant, so `join` probably comes from an unset variable. */

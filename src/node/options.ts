@@ -18,9 +18,7 @@ import { splitBrainProblems } from '../host/base/arguments.ts'
 import { trimKeyring, trimList } from '../host/base/lists.ts'
 import { isSignal } from '../host/base/signals.ts'
 import {
-  type FindSeeds,
   isObject,
-  type LoggerOption,
   loggerProblem,
   type NodeOptions,
   show,
@@ -31,44 +29,17 @@ import { LEAVE_TIMEOUT_MS } from '../host/leaving.ts'
 import { tracingProblems } from '../host/reports/activity/tracing.ts'
 import { type Endpoint, parseEndpoint, parseNetwork } from './address-text.ts'
 import { type KeyReading, readKeyText, withoutKeys } from './key-text.ts'
+import type { PartialEndpoint, Plan, StatePlan } from './plan.ts'
+import { protectionProblems } from './protected-mode.ts'
 import { seedProblem } from './resolve.ts'
 import { FUNCTION_SEED } from './seed-function.ts'
 
 const WAIT_MS_MAX = 600_000
 
-/** The checked options; addresses are not resolved yet. */
-export interface Plan {
-  readonly name: string | undefined
-  readonly bind: PartialEndpoint
-  readonly advertise: PartialEndpoint
-  readonly seeds: readonly string[]
-  readonly findSeeds: FindSeeds | undefined
-  readonly aloneAfterMs: number | undefined
-  readonly splitBrain?: NodeOptions['splitBrain']
-  readonly logger: LoggerOption | undefined
-  readonly leaveTimeoutMs: number
-  readonly signal: AbortSignal | undefined
-  readonly state: StatePlan | undefined
-  readonly tracing?: NodeOptions['tracing']
-  /** All options of the core except name and address. */
-  readonly core: Omit<CoreOptions, 'name' | 'advertise'>
-}
-
-/** Where and how a node stores its state. */
-export interface StatePlan {
-  readonly dataDir: string
-  readonly durability: Durability
-}
-
-export interface PartialEndpoint {
-  readonly host?: string | undefined
-  readonly port?: number | undefined
-}
-
 const HOST_OPTIONS: readonly string[] = [
   ...['name', 'bind', 'advertise', 'label', 'keyring', 'join', 'tags', 'meta', 'profile'],
   ...['application', 'allow', 'logger', 'leaveTimeoutMs', 'signal', 'state', 'aloneAfterMs'],
-  ...['tracing', 'splitBrain'],
+  ...['tracing', 'splitBrain', 'plaintext'],
 ]
 const KNOWN: readonly string[] = [...HOST_OPTIONS, ...Object.keys(optionTable)]
 
@@ -92,8 +63,10 @@ export function readOptions(options: NodeOptions): Plan {
     state: stateOf(options, report),
     tracing: options.tracing,
     splitBrain: options.splitBrain,
+    hasAutomaticKey: !isPlaintext(options, report) && options.keyring === undefined,
     core: coreOptionsOf(options, report),
   }
+  if (plan.hasAutomaticKey) for (const problem of protectionProblems(plan)) report(problem)
   for (const problem of splitBrainProblems(plan.splitBrain)) report(problem)
   for (const problem of tracingProblems(plan.tracing)) report(problem)
   for (const problem of coreProblems({ ...plan.core, name: plan.name ?? 'x' })) report(problem)
@@ -250,6 +223,14 @@ function labelOf(value: unknown, report: Report): string | undefined {
   return undefined
 }
 
+function isPlaintext({ plaintext = false, keyring }: NodeOptions, report: Report): boolean {
+  if (typeof plaintext !== 'boolean')
+    report(`plaintext: true or false expected, got ${show(plaintext)}`)
+  else if (plaintext && keyring !== undefined)
+    report('plaintext: the node also has a key; remove one of the two')
+  return plaintext !== false
+}
+
 /** Problems never quote the key, which would end up in a log. */
 function keyringOf(value: unknown, report: Report): readonly Uint8Array[] | undefined {
   if (value === undefined) return undefined
@@ -258,10 +239,7 @@ function keyringOf(value: unknown, report: Report): readonly Uint8Array[] | unde
     return undefined
   }
   if (value.length === 0) {
-    // An empty list, such as from a missing secret, must not mean plaintext.
-    report(
-      'keyring: the list is empty; give a key (hearsay keygen), or leave the option out for plaintext',
-    )
+    report('keyring: the list is empty; give a key from `hearsay keygen`')
     return undefined
   }
   const keys = trimKeyring<unknown>(value)

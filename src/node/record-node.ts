@@ -18,7 +18,8 @@ export function openRecordedNode(
     options,
     (given, parts) => {
       const config = recordable(given)
-      return recorded(new Core(config, parts), { config, seed, write })
+      const hasAutomaticKey = options.keyring === undefined && config.keyring.length > 0
+      return recorded(new Core(config, parts), { config, seed, write, hasAutomaticKey })
     },
     { seed },
   )

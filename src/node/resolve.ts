@@ -52,6 +52,8 @@ export interface ResolverOptions {
   readonly onAddresses?:
     | ((seed: string, addresses: readonly Address[]) => Promise<void>)
     | undefined
+  /** Says why this node must not dial an address. */
+  readonly refusal?: ((address: Address) => string | undefined) | undefined
   /** The function behind `FUNCTION_SEED`. */
   readonly findSeeds?: FindSeeds | undefined
   readonly logger?: Logger | undefined
@@ -123,6 +125,9 @@ function sortOut(entries: readonly unknown[], source: Source) {
   }
   return { seeds, problem }
 }
+
+/** The name or IP address in a seed; empty if it has none. */
+export const seedHost = (seed: string): string => endpointOf(seed)?.host ?? ''
 
 function endpointOf(seed: string): Endpoint | undefined {
   return parseEndpoint(seed.replace(PREFIX, ''))
@@ -245,8 +250,12 @@ class SeedNames {
 
   /** Returns the addresses of a seed that this node can dial, or why it can dial none. */
   #usable(seed: string, found: readonly Address[]): Answer {
-    const { ipv4 = true, ipv6, preferred, ourselves } = this.#options
-    const hosts = found.filter(({ ip }) => isOneHost(ip))
+    const { ipv4 = true, ipv6, preferred, ourselves, refusal } = this.#options
+    const refusals = refusal === undefined ? [] : found.map(refusal)
+    const hosts = found.filter(({ ip }, at) => isOneHost(ip) && refusals[at] === undefined)
+    const refused = refusals.find((text) => text !== undefined)
+    if (hosts.length === 0 && refused !== undefined)
+      return { seed, reason: 'name', detail: refused }
     const reached = hosts.filter(({ isIpv4 }) => (isIpv4 ? ipv4 : ipv6))
     const liked = reached.filter(({ isIpv4 }) => isIpv4 === (preferred?.() === 'ipv4'))
     const best = preferred === undefined || liked.length === 0 ? reached : liked

@@ -30,7 +30,7 @@ const PAGE_BY_REQUEST: Readonly<Record<string, string>> = {
 const RENEWED = [...new Set(Object.values(PAGE_BY_REQUEST))]
 const UNTOUCHED = ['/untouched', '/post/2']
 
-const node = await createNode({ name: 'test', bind: '127.0.0.1:0', logger: false })
+const node = await createNode({ name: 'test', label: 'test', bind: '127.0.0.1:0', logger: false })
 const stops: (() => Promise<unknown>)[] = []
 type Server = Awaited<ReturnType<typeof start>>
 let alone: Server

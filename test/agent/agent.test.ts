@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest'
 import type { ParentLink, ReadyMessage } from '../../src/agent/command.ts'
 import { createLog } from '../../src/agent/log.ts'
 import { run } from '../../src/agent/run.ts'
-import { enterAgent } from '../../src/agent/settings/state-folder.ts'
+import { enterAgent } from '../../src/agent/settings/agent-entries.ts'
 import { HearsayError } from '../../src/index.ts'
 import { stateIn } from '../systems.ts'
 import { FakeWorld } from './support/fake-world.ts'
@@ -133,14 +133,13 @@ test('on a terminal the agent prints its address, the detection time of crashes 
     const env = { ...stateIn(folder), NO_COLOR: '1' }
     const terminal = new Terminal(world, { env, isTerminal: true })
     const argv = ['agent', '--name', 'ann', '--bind', '0.0.0.0:7946', '--http', '127.0.0.1:0']
-    const ended = run(argv, terminal.io, partsOf(world))
+    const ended = run([...argv, '--plaintext'], terminal.io, partsOf(world))
     await terminal.until(({ err }) => err.includes('events:'))
     expect(terminal.err).toContain('ann is up at 0.0.0.0:7946')
     expect(terminal.err).toContain(
       'are detected in about 150ms; a lost host in about 6.6s, at most 10s with three members',
     )
-    expect(terminal.err).toContain('not encrypted')
-    expect(terminal.err).toContain('no --label')
+    expect(terminal.log).toContain('plaintext is set')
     expect(terminal.out).toBe('')
     expect(terminal.err).toMatch(/try: hearsay members$/m)
     terminal.signal('SIGTERM')

@@ -24,13 +24,15 @@ test.each([
   ['a port without an address', ['--bind', '7946'], 2, '--bind'],
   ['a seed with a scheme', ['--join', 'tcp://10.0.0.4'], 2, '--join'],
   ['a range for a network', ['--allow', '10.0.0.0-10.0.0.9'], 2, '--allow'],
-  ['an address that nobody can dial', ['--advertise', '0.0.0.0'], 2, 'advertise'],
+  ['an address that nobody can dial', ['--advertise', '0.0.0.0', '--plaintext'], 2, 'advertise'],
   ['HTTP beyond this machine', ['--http', '0.0.0.0:7980'], 2, 'TLS proxy'],
   ['a folder for state without a name', ['--data-dir', 'x'], 2, '--name'],
   ['durability without a folder', ['--durability', 'fsync'], 2, '--data-dir'],
   ['tags beyond their limit', ['--tag', `a=${'x'.repeat(600)}`], 2, '--tag'],
   ['a label beyond its limit', ['--label', 'x'.repeat(300)], 2, '--label'],
-  ['an address of another machine', ['--bind', '192.0.2.1'], 1, '192.0.2.1'],
+  ['an address of another machine', ['--bind', '192.0.2.1', '--plaintext'], 1, '192.0.2.1'],
+  ['all addresses without a key', ['--bind', '0.0.0.0'], 2, 'HEARSAY_KEY'],
+  ['a seed without a label or key', ['--join', 'localhost'], 2, '--label: needed'],
   ['a folder that is a file', ['--name', 'a', '--data-dir', 'FOLDER/file'], 1, 'not a folder'],
   ['a token file in no folder', ['--http-token-file', 'FOLDER/none/token'], 1, 'ENOENT'],
   ['a recording that is there', ['--record', 'FOLDER/file'], 2, '--record'],
@@ -67,8 +69,8 @@ test('the error lists the mistakes of all sources, each with its flag, variable 
   await inFolder(async (folder) => {
     const file = join(folder, 'agent.json')
     writeFileSync(file, '{\n  "name": "a b",\n  "gossipNodes": 99\n}')
-    const words = ['--config', file, '--bind', 'x y', '--key', 'abc', '--strict']
-    const env = { HEARSAY_PROBE_INTERVAL: '2x', HEARSAY_JOIN: 'a b' }
+    const words = ['--config', file, '--bind', 'x y', '--strict']
+    const env = { HEARSAY_PROBE_INTERVAL: '2x', HEARSAY_JOIN: 'a b', HEARSAY_KEY: 'abc' }
     const terminal = new Terminal(new FakeWorld(), { env })
     const argv = ['agent', '--check-config', ...words]
     expect(await run(argv, terminal.io, partsOf(new FakeWorld()))).toBe(2)
@@ -77,7 +79,7 @@ test('the error lists the mistakes of all sources, each with its flag, variable 
       '6 errors:',
       expect.stringContaining(`${file}, line 3: gossipNodes: `),
       expect.stringContaining('HEARSAY_PROBE_INTERVAL: '),
-      expect.stringContaining('--key: a key has'),
+      expect.stringContaining('HEARSAY_KEY: a key has'),
       expect.stringContaining('--bind: '),
       expect.stringContaining('HEARSAY_JOIN: '),
       expect.stringContaining(`${file}: name: `),
@@ -92,13 +94,22 @@ test('a valid configuration is printed with the source of each value, and create
     const state = join(folder, 'state')
     const words = ['--name', 'ann', '--data-dir', state, '--http-token-file', join(folder, 'token')]
     const key = Buffer.alloc(24, 7).toString('base64')
-    const argv = [...words, '--record', join(folder, 'record'), '--key', key, '--check-config']
+    const keys = join(folder, 'keys')
+    writeFileSync(keys, key, { mode: 0o600 })
+    const argv = [
+      ...words,
+      '--record',
+      join(folder, 'record'),
+      '--keyring-file',
+      keys,
+      '--check-config',
+    ]
     const { exit, out, err } = await start(argv, folder)
     expect([exit, out]).toEqual([
       0,
       expect.stringContaining(`dataDir\t${JSON.stringify(state)}\tflag`),
     ])
-    expect(err).toContain('1 key from --key, of 24 bytes')
-    expect([existsSync(state), readdirSync(folder)]).toEqual([false, []])
+    expect(err).toContain(`1 key from ${keys}, of 24 bytes`)
+    expect([existsSync(state), readdirSync(folder)]).toEqual([false, ['keys']])
   })
 })

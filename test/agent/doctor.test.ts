@@ -53,8 +53,7 @@ describe('doctor finds', () => {
     ],
     ['warning advertise', { self: member('ann', { host: '172.17.0.1' }) }],
     ['note family', { members: [member('ann'), member('bob', { host: '::1' }), member('cat')] }],
-    ['warning encryption', { isEncrypted: false }],
-    ['note label', { label: '' }],
+    ['note label', { label: '', isEncrypted: false }],
     ['warning key-use', { metrics: { sealed_messages_cluster: 2 ** 31 } }],
     ['note size', { members: trio.slice(0, 2) }],
     ['note size', { members: trio.slice(0, 1) }],
@@ -90,7 +89,12 @@ test('gossip that stays on this machine needs neither key nor label', () => {
 
 test('the worst finding comes first, and a note does not count as a problem', () => {
   const findings = checkFacts(
-    facts({ isEncrypted: false, label: '', self: member('ann', { host: '::' }) }),
+    facts({
+      isEncrypted: false,
+      label: '',
+      metrics: { health_score: 4 },
+      self: member('ann', { host: '::' }),
+    }),
   )
   expect(
     worstFirst(findings)
@@ -98,7 +102,7 @@ test('the worst finding comes first, and a note does not count as a problem', ()
       .slice(0, 3),
   ).toEqual(['error', 'warning', 'note'])
   expect(isHealthy(findings)).toBe(false)
-  expect(isHealthy(checkFacts(facts({ label: '' })))).toBe(true)
+  expect(isHealthy(checkFacts(facts({ label: '', isEncrypted: false })))).toBe(true)
 })
 
 test('the number of full receive buffers comes from the kernel', () => {

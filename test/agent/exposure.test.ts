@@ -15,7 +15,6 @@ import { startAgent } from './support/running-agent.ts'
 import { inFolder } from './support/terminal.ts'
 
 const closed: ExposureFacts = {
-  isExposed: true,
   hasKey: true,
   acceptsPlaintext: false,
   sendsPlaintext: false,
@@ -40,16 +39,15 @@ test.each<[string, Partial<ExposureFacts>]>([
 ])('the finding "%s" has a fix', (name, facts) => {
   expect(exposuresOf({ ...closed, ...facts })).toEqual([name])
   const findings = exposureFindings({ ...closed, ...facts })
-  // That there is no key is a finding of the checks of members.
-  expect(findings).toHaveLength(name === 'unencrypted' ? 0 : 1)
+  expect(findings).toHaveLength(1)
   for (const { fix, severity } of findings) {
     expect([fix === '', severity === 'ok' || severity === 'note']).toEqual([false, false])
   }
 })
 
-test('gossip on loopback is not exposed', () => {
-  const facts = { isExposed: false, acceptsPlaintext: true, sendsPlaintext: true }
-  expect(exposuresOf({ ...closed, ...facts })).toEqual([])
+test('doctor names plaintext, also on loopback', async () => {
+  await using agent = await startAgent(['--plaintext'])
+  expect((await agent.ask('doctor')).out).toContain('plaintext is set')
 })
 
 test('a key in the command line is found with and without base64 padding', () => {

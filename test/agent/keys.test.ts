@@ -61,12 +61,14 @@ describe('hearsay keys', () => {
   })
 
   test('an agent that cannot store new keys warns that a restart would load the old ones', async () => {
-    await using agent = await startAgent(['--key', OLD])
+    await using agent = await startAgent([], undefined, { HEARSAY_KEY: OLD })
     agent.world.keys.tell([Buffer.from(NEW, 'base64')])
     expect(agent.terminal.log).toContain('a restart would load the old ones')
-    expect(agent.terminal.log).toContain('"keysFrom":"--key"')
+    expect(agent.terminal.log).toContain('"keysFrom":"HEARSAY_KEY"')
     expect(agent.terminal.log).not.toContain(NEW.slice(0, 8))
-    expect((await agent.ask('doctor')).out).toContain('--key does not hold the encryption keys')
+    expect((await agent.ask('doctor')).out).toContain(
+      'HEARSAY_KEY does not hold the encryption keys',
+    )
   })
 })
 

@@ -86,10 +86,11 @@ test('both sides report a different label or key, and join exits with 7', async 
     const address = (port: number) => `127.0.0.1:${port}`
     const label = async (name: string, port: number, words: readonly string[]) =>
       await start(name, address(port), folder, ['--join', address(port), ...words])
-    const key = Buffer.alloc(32, 7).toString('base64')
-    const red = await label('red', a, ['--label', 'red'])
+    const keys = join(folder, 'keys')
+    writeFileSync(keys, Buffer.alloc(32, 7).toString('base64'), { mode: 0o600 })
+    const red = await label('red', a, ['--label', 'red', '--plaintext'])
     const blue = await label('blue', b, ['--label', 'blue'])
-    const locked = await label('locked', c, ['--label', 'red', '--key', key])
+    const locked = await label('locked', c, ['--label', 'red', '--keyring-file', keys])
     for (const [port, cause] of [
       [b, 'its label differs'],
       [c, 'it has a key, and this node has none'],

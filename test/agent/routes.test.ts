@@ -11,14 +11,14 @@ function clientOf({ url, token }: RunningAgent): AgentClient {
   return new AgentClient(place, { timeoutMs: 5000, signal: new AbortController().signal })
 }
 
-test('health counts members by status and reports unencrypted gossip', async () => {
+test('health counts members by status and reports encryption', async () => {
   await using agent = await startAmongOthers()
   expect(await clientOf(agent).ask('health')).toMatchObject({
     kind: 'Health',
     name: 'ann',
     status: 'ok',
     ready: true,
-    encrypted: false,
+    encrypted: true,
     members: { alive: 2, suspect: 1, failed: 1, left: 1 },
   })
 })

@@ -61,9 +61,16 @@ test.each(['{"keyring":[""]}', '{"keyring":null}', '{"keyringFile":""}', '{"allo
   },
 )
 
+test.each([[['--key', key]], [[`--key=${key}`]]])(
+  'a key in the command line is refused, and not printed',
+  async (words) => {
+    const { exit, err } = await runWords(['agent', ...words], new FakeWorld())
+    expect([exit, err]).toEqual([2, expect.stringMatching(/--key is refused.*HEARSAY_KEY/s)])
+    expect(err).not.toContain(key)
+  },
+)
+
 test('an empty variable does not hide the key of another source', async () => {
-  const { exit, keys, keysFrom } = await check(['--key', key], { HEARSAY_KEY: '' })
-  expect([exit, keys, keysFrom]).toEqual([0, 1, '--key'])
   await inFolder(async (folder) => {
     const file = join(folder, 'keys')
     writeFileSync(file, key, { mode: 0o600 })

@@ -20,7 +20,6 @@ const source = (parts: Partial<SettingsSource>): SettingsSource => ({
   flags: new Map(),
   env: {},
   configFile: undefined,
-  keys: [],
   platform: process.platform,
   ...parts,
 })
@@ -135,14 +134,13 @@ describe('keys', () => {
   const key = Buffer.alloc(32, 7).toString('base64')
   const other = Buffer.alloc(16, 9).toString('base64')
 
-  test('come from the flag, else the environment, else the file', async () => {
+  test('come from the environment, else the file', async () => {
     await inFolder(async (folder) => {
       const file = join(folder, 'keys')
       writeFileSync(file, `${other}\n`, { mode: 0o600 })
       const flags = new Map([['keyringFile', [file]]])
       const keyring = (parts: Partial<SettingsSource>) =>
         readSettings(source({ flags, ...parts })).keyring
-      expect(keyring({ keys: [key], env: { HEARSAY_KEY: other } })).toEqual([key])
       expect(keyring({ env: { HEARSAY_KEY: `${key},${other}` } })).toEqual([key, other])
       expect(keyring({})).toEqual([other])
     })
@@ -194,7 +192,7 @@ describe('keys', () => {
     const bad = 'c2VjcmV0IGJ1dCB0b28gc2hvcnQ='
     let message = ''
     try {
-      readSettings(source({ keys: [bad] }))
+      readSettings(source({ env: { HEARSAY_KEY: bad } }))
     } catch (error) {
       message = String(error)
     }

@@ -15,13 +15,9 @@ import { tmpdir, uptime } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { findAgent, urlOf } from '../../src/agent/find-agent.ts'
-import {
-  enterAgent,
-  readToken,
-  runningAgents,
-  stateFolder,
-} from '../../src/agent/settings/state-folder.ts'
+import { enterAgent, readToken, runningAgents } from '../../src/agent/settings/agent-entries.ts'
 import { processTable } from '../../src/node/machine.ts'
+import { stateFolder } from '../../src/node/state-folder.ts'
 import { HAS_FILE_MODES, HAS_SPECIAL_FILES, stateIn } from '../systems.ts'
 import { inFolder } from './support/terminal.ts'
 

@@ -4,7 +4,8 @@
 import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'
 import { expect, test } from 'vitest'
-import { enterAgent, stateFolder } from '../../src/agent/settings/state-folder.ts'
+import { enterAgent } from '../../src/agent/settings/agent-entries.ts'
+import { stateFolder } from '../../src/node/state-folder.ts'
 import { type RunningAgent, startAgent } from './support/running-agent.ts'
 
 /** Adds the entry of another running process, by default of the parent of this one. */

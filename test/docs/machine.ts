@@ -128,6 +128,7 @@ export class Machine {
   readonly #env: object
   readonly #nodes: hearsay.Node[] = []
   #started = 0
+  #lastStart: Promise<unknown> = Promise.resolve()
 
   constructor({ env = {}, modules = {} }: { env?: object; modules?: Modules } = {}) {
     this.#env = env
@@ -141,13 +142,21 @@ export class Machine {
   }
 
   /** Like that of the library, but on loopback, at any free port, and joins the other programs. */
-  async createNode(options: hearsay.NodeOptions): Promise<hearsay.Node> {
+  createNode(options: hearsay.NodeOptions): Promise<hearsay.Node> {
+    // One at a time, since each needs the addresses of the earlier ones.
+    const node = this.#lastStart.then(() => this.#start(options))
+    this.#lastStart = node.catch(() => undefined)
+    return node
+  }
+
+  async #start(options: hearsay.NodeOptions): Promise<hearsay.Node> {
     const count = this.#nodes.length
     const { state } = options
     const node = await hearsay.createNode({
       name: count === 0 ? 'laptop' : `laptop-${7946 + count}`,
       ...FAST,
       ...options,
+      label: options.label ?? '',
       bind: '127.0.0.1:0',
       advertise: undefined,
       join: this.#nodes.map(({ bound }) => bound),

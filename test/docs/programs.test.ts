@@ -85,6 +85,8 @@ describe('the guide', () => {
     const machine = machineOf()
     const first = await machine.open(guide('cache.mjs'))
     const second = await machine.open(guide('cache.mjs'))
+    await Promise.all([first.ended, second.ended])
+    await machine.settled()
     first.type('tea')
     const shown = outputBelow(guide('cache.mjs'))
     await Promise.all([first.shows(shown), second.shows(shown)])

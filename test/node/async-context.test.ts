@@ -6,9 +6,10 @@ import { createNode } from '../../src/index.ts'
 
 test('no listener runs in the context of the request that opened the connection', async () => {
   const context = new AsyncLocalStorage<string>()
-  await using a = await createNode({ name: 'a', bind: '127.0.0.1:0', logger: false })
+  await using a = await createNode({ name: 'a', label: 'test', bind: '127.0.0.1:0', logger: false })
   await using b = await createNode({
     name: 'b',
+    label: 'test',
     bind: '127.0.0.1:0',
     join: a.address,
     logger: false,

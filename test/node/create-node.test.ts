@@ -130,17 +130,6 @@ test('an async callback that rejects stops neither the node nor the process', as
   expect(unhandled).toEqual([])
 })
 
-test('the log has one warning about plaintext beyond loopback, and one about a missing label', async () => {
-  const lines: string[] = []
-  const logger = loggerInto(lines)
-  await create({ name: 'a', bind: '0.0.0.0:0', logger })
-  expect(lines.filter((text) => text.startsWith('warn no keyring'))).toHaveLength(1)
-  expect(lines.filter((text) => text.startsWith('info no label'))).toHaveLength(1)
-  lines.length = 0
-  await create({ name: 'b', bind: '127.0.0.1:0', logger })
-  expect(lines.filter((text) => text.includes(' no '))).toEqual([])
-})
-
 test('aloneAfterMs without join causes a warning', async () => {
   const lines: string[] = []
   await create({ name: 'a', join: undefined, aloneAfterMs: 10_000, logger: loggerInto(lines) })
@@ -149,7 +138,9 @@ test('aloneAfterMs without join causes a warning', async () => {
 
 describe('invalid options', () => {
   const wrong = async (options: object): Promise<readonly string[]> => {
-    const error: unknown = await createNode(options).catch((error: unknown) => error)
+    const error: unknown = await createNode({ label: 'test', ...options }).catch(
+      (error: unknown) => error,
+    )
     if (!(error instanceof HearsayError)) throw new Error('the options were taken')
     expect(error.code).toBe('HEARSAY_CONFIG')
     return error.problems
@@ -200,7 +191,7 @@ describe('invalid options', () => {
   )
 
   test('with an empty keyring never disable encryption', async () => {
-    expect((await wrong({ keyring: [] })).join()).toContain('leave the option out for plaintext')
+    expect((await wrong({ keyring: [] })).join()).toContain('the list is empty')
   })
 
   test('never cause an error that contains a key', async () => {
@@ -222,7 +213,7 @@ describe('invalid options', () => {
     { name: null },
     { join: null },
     { join: '0.0.0.0:7946' },
-    { join: ['[::]', 'ok'] },
+    { join: ['[::]', 'localhost'] },
     { join: '10.0.0.1:0' },
   ])('like %j are rejected', async (options) => {
     expect(await wrong(options)).toHaveLength(1)
@@ -232,7 +223,7 @@ describe('invalid options', () => {
     const node = await create({ name: 'a' })
     const { port } = node.self()
     await node.close()
-    await wrong({ bind: `127.0.0.1:${port}`, advertise: '0.0.0.0' })
+    await wrong({ bind: `127.0.0.1:${port}`, advertise: '0.0.0.0', keyring: [KEY] })
     await create({ bind: `127.0.0.1:${port}` })
   })
 })

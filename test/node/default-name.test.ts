@@ -79,6 +79,6 @@ test.each<[string, NodeOptions]>([
   ['localhost', { outboundOnly: true, bind: 'localhost' }],
   ['localhost', { outboundOnly: true, advertise: '10.0.0.5' }],
 ])('a node on %s with %j keeps its name and port', (host, options) => {
-  const plan = readOptions(options)
+  const plan = readOptions({ plaintext: true, ...options })
   expect(withOwnIdentity(plan, host)).toBe(plan)
 })

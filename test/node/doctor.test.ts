@@ -20,10 +20,15 @@ test.skipIf(!CAN_DELETE_OPEN_FILES)(
     const dataDir = mkdtempSync(join(tmpdir(), 'hearsay-disk-'))
     onTestFinished(() => rmSync(dataDir, { recursive: true, force: true }))
     const lines: string[] = []
-    const bind = '127.0.0.1:0'
+    const common = { label: 'test', bind: '127.0.0.1:0' }
     const logger = loggerInto(lines)
-    await using store = await createNode({ name: 'store', bind, state: { dataDir }, logger })
-    await using node = await createNode({ name: 'app', bind, join: store.address, logger: false })
+    await using store = await createNode({ name: 'store', ...common, state: { dataDir }, logger })
+    await using node = await createNode({
+      name: 'app',
+      ...common,
+      join: store.address,
+      logger: false,
+    })
     await node.ready({ atLeast: 2 })
     const disks = async () =>
       (await checkAgent({ ...FACTS, node, seeds: undefined }))
@@ -46,9 +51,9 @@ test.skipIf(!CAN_DELETE_OPEN_FILES)(
 test('doctor on another member notes a start from a damaged file, and does not call that disk good', async () => {
   const dataDir = mkdtempSync(join(tmpdir(), 'hearsay-disk-'))
   onTestFinished(() => rmSync(dataDir, { recursive: true, force: true }))
-  const whole = await stateFileOf({ name: 'store', label: '' }, 200)
+  const whole = await stateFileOf({ name: 'store', label: 'test' }, 200)
   writeFileSync(join(dataDir, 'hearsay.state'), CHANGES['an edited value'](whole))
-  const options = { bind: '127.0.0.1:0', logger: false } as const
+  const options = { label: 'test', bind: '127.0.0.1:0', logger: false } as const
   await using store = await createNode({ name: 'store', state: { dataDir }, ...options })
   await using node = await createNode({ name: 'app', join: store.address, ...options })
   await node.ready({ atLeast: 2 })
@@ -67,7 +72,7 @@ test('doctor names the disk of the asked member, also among many data folders', 
 })
 
 test('a lone member that is its own seed has no problem, unless another seed refuses', async () => {
-  const options = { bind: '127.0.0.1:0', logger: false } as const
+  const options = { label: 'test', bind: '127.0.0.1:0', logger: false } as const
   await using node = await createNode({ name: 'lone', ...options })
   const ended = await createNode({ name: 'ended', ...options })
   await ended.close()

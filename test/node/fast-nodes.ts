@@ -3,7 +3,12 @@
 import { onTestFinished } from 'vitest'
 import { createNode, type Node, type NodeOptions } from '../../src/index.ts'
 
-const STEADY: NodeOptions = { bind: '127.0.0.1:0', gossipIntervalMs: 20, logger: false }
+const STEADY: NodeOptions = {
+  label: 'test',
+  bind: '127.0.0.1:0',
+  gossipIntervalMs: 20,
+  logger: false,
+}
 
 /** Only for tests that wait for a failure: on a busy machine, healthy members miss these limits. */
 export const FAST: NodeOptions = {

@@ -6,7 +6,7 @@ import { createNode } from '../../src/index.ts'
 import { nodeBudget, oldBytesOf } from '../../src/node/heap.ts'
 
 const MIB = 1_048_576
-const OPTIONS = { bind: '127.0.0.1:0', logger: false } as const
+const OPTIONS = { label: 'test', bind: '127.0.0.1:0', logger: false } as const
 const times = <T>(length: number, make: (at: number) => T) =>
   Array.from({ length }, (_, at) => make(at))
 

@@ -30,7 +30,7 @@ function newFolder(): string {
 }
 
 async function create(options: NodeOptions): Promise<Node> {
-  const node = await createNode({ bind: '127.0.0.1:0', ...FAST, ...options })
+  const node = await createNode({ label: 'test', bind: '127.0.0.1:0', ...FAST, ...options })
   open.push(node)
   return node
 }

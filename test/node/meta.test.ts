@@ -4,8 +4,13 @@ import { expect, it } from 'vitest'
 import { createNode } from '../../src/index.ts'
 
 it('raw meta reaches the other members, and replaces the announcement of hearsay', async () => {
-  await using a = await createNode({ name: 'a', bind: '127.0.0.1:0' })
-  await using b = await createNode({ name: 'b', bind: '127.0.0.1:0', join: a.address })
+  await using a = await createNode({ name: 'a', label: 'test', bind: '127.0.0.1:0' })
+  await using b = await createNode({
+    name: 'b',
+    label: 'test',
+    bind: '127.0.0.1:0',
+    join: a.address,
+  })
   await b.ready({ atLeast: 2, timeoutMs: 10_000 })
   const updated = new Promise((resolve) => a.on('member-update', resolve))
   await b.setMeta(Uint8Array.of(1, 2, 3))

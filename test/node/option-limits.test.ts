@@ -13,7 +13,7 @@ const keys = (count: number) => Array.from({ length: count }, () => randomBytes(
 
 function problemsWith(options: object): readonly string[] {
   try {
-    readOptions(options)
+    readOptions({ keyring: keys(1), ...options })
     return []
   } catch (error) {
     return error instanceof HearsayError ? error.problems : [String(error)]

@@ -12,7 +12,8 @@ import { create, FAST, kept } from './fast-nodes.ts'
 const KEY = new Uint8Array(16).fill(7)
 
 /** Records a node that joins two others, of which one leaves and one fails. Returns the text. */
-async function recordedLife(options: NodeOptions): Promise<string> {
+async function recordedLife(given: NodeOptions): Promise<string> {
+  const options = { plaintext: given.keyring === undefined, ...given }
   const lines: string[] = []
   const a = kept(
     await openRecordedNode({ ...FAST, ...options, name: 'a' }, (line) => lines.push(line)),

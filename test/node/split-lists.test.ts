@@ -14,9 +14,11 @@ const untidy = <T extends string>(list: readonly T[]) =>
 test.each(Object.entries(LISTS))(
   '%s ignores blanks, but refuses a list of them alone',
   (name, list) => {
-    expect(readOptions({ [name]: untidy(list) })).toEqual(readOptions({ [name]: list }))
+    expect(readOptions({ keyring: KEYS, [name]: untidy(list) })).toEqual(
+      readOptions({ keyring: KEYS, [name]: list }),
+    )
     for (const text of ['', ' ,\n'])
-      expect(() => readOptions({ [name]: text.split(',') })).toThrow(name)
+      expect(() => readOptions({ keyring: KEYS, [name]: text.split(',') })).toThrow(name)
   },
 )
 

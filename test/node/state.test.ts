@@ -14,7 +14,7 @@ const FAST: NodeOptions = {
 }
 
 async function create(options: NodeOptions): Promise<Node> {
-  return kept(await createNode({ bind: '127.0.0.1:0', ...FAST, ...options }))
+  return kept(await createNode({ label: 'test', bind: '127.0.0.1:0', ...FAST, ...options }))
 }
 
 /** Reads a watch until a change is as wanted. */

@@ -8,7 +8,7 @@ import { headline, startBrowser, violations } from './support/browser.ts'
 import { HOSTILE } from './support/fake-cluster.ts'
 import { serveAgent } from './support/served.ts'
 
-const OPTIONS = { bind: '127.0.0.1:0', logger: false } as const
+const OPTIONS = { label: 'test', bind: '127.0.0.1:0', logger: false } as const
 
 test('a fault on another member is on the first page, with the words of doctor and a link', ({
   onTestFinished,

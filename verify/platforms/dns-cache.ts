@@ -67,6 +67,7 @@ async function countRuns(dns: NameServer, name: string, network: string, start: 
     const node = await createNode({
       name: `app-${host}`,
       label: 'shop',
+      plaintext: true,
       bind,
       logger: false,
       ...seeds,

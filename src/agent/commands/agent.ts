@@ -4,7 +4,7 @@
 import type { NodeEvent } from '../../host/api/event-api.ts'
 import type { StateFile } from '../../node/data-folder.ts'
 import { withoutKeys } from '../../node/key-text.ts'
-import { LABEL_CAUTION } from '../../node/label-advice.ts'
+import { stateFolder } from '../../node/state-folder.ts'
 import { type CommandContext, type Flags, listFlag, type RunCommand, textFlag } from '../command.ts'
 import { CommandError, type Exit, exits } from '../contract.ts'
 import { type DetectionTimes, detectionOf, detectionText } from '../detection.ts'
@@ -15,17 +15,18 @@ import { AgentLife } from '../lifecycle/run-agent.ts'
 import { checkMachine, checkSettings } from '../lifecycle/start-checks.ts'
 import { checkBackup, stateFileText } from '../lifecycle/state-file.ts'
 import { type AgentLog, createLog, withoutMembers } from '../log.ts'
+import { runningAgents } from '../settings/agent-entries.ts'
 import { Mistakes } from '../settings/config-errors.ts'
 import { optionRows } from '../settings/rows.ts'
 import {
   gatherSettings,
+  isOn,
   pairsOf,
   readSettings,
   type Settings,
   type SettingsSource,
   textOf,
 } from '../settings/settings.ts'
-import { runningAgents, stateFolder } from '../settings/state-folder.ts'
 import { eventLine } from '../terminal/event-line.ts'
 import { asTyped, listed, pasted, plural, visible } from '../terminal/text.ts'
 import { clockText } from '../terminal/time.ts'
@@ -81,6 +82,14 @@ async function openVoice(settings: Settings, context: CommandContext): Promise<V
 async function checkedSettings(context: CommandContext) {
   const { flags, io } = context
   const mistakes = new Mistakes()
+  if (flags.key !== undefined) {
+    const next = 'put a new key into HEARSAY_KEY, or into a file for --keyring-file'
+    throw new CommandError(
+      exits.usage,
+      '--key is refused: all users of a machine can read its command lines',
+      next,
+    )
+  }
   const settings = gatherSettings(sourceOf(context), mistakes)
   const start = { settings, platform: io.platform, record: textFlag(flags, 'record') }
   checkSettings(start, mistakes)
@@ -97,7 +106,6 @@ function sourceOf({ flags, io }: CommandContext): SettingsSource {
     flags: givenFlags(flags),
     env: io.env,
     configFile: textFlag(flags, 'config') ?? io.env.HEARSAY_CONFIG,
-    keys: listFlag(flags, 'key'),
     platform: io.platform,
   }
 }
@@ -148,8 +156,9 @@ function printConfig(
 }
 
 /** Names the number and length of the keys, so that a user notices a misread one. */
-function keysText({ keyring, keysFrom = '' }: Settings): string {
-  if (keyring.length === 0) return 'no key: gossip is not encrypted'
+function keysText({ byKey, keyring, keysFrom = '' }: Settings): string {
+  if (isOn(byKey, 'plaintext')) return 'plaintext: gossip is not encrypted'
+  if (keyring.length === 0) return 'no key: the agent stays on this machine, with the automatic key'
   const sizes = keyring.map((key) => Buffer.from(key, 'base64').length)
   return `${plural(keyring.length, 'key')} from ${visible(keysFrom)}, of ${listed(sizes.map(String))} bytes`
 }
@@ -233,9 +242,6 @@ function announce(life: AgentLife, { format, log, say }: Voice, context: Command
   if (flags.child === true) return
   if (format === 'json') log.info({ ...started, encrypted: life.isEncrypted }, 'started')
   else for (const line of startLines(life, context)) say(line)
-  if (life.isExposed && !life.hasKey && format === 'json') {
-    log.warn({}, 'gossip is not encrypted, and other machines can reach this member')
-  }
   for (const { message, fix } of life.exposures) log.warn({ next: fix }, message)
   if (format === 'text') say(print.paintTalk('dim', `${clockText(io.nowMs())}  events:`))
 }
@@ -244,7 +250,6 @@ function startLines(life: AgentLife, { print, flags, io }: CommandContext): read
   const { node, url } = life
   const paint = print.paintTalk
   const row = (name: string, text: string) => `  ${paint('dim', name.padEnd(8))} ${text}`
-  const note = (text: string) => `  ${paint('yellow', 'note'.padEnd(8))} ${text}`
   const lines = [
     `${paint('bold', node.name)} is up at ${node.address}`,
     row(
@@ -256,15 +261,6 @@ function startLines(life: AgentLife, { print, flags, io }: CommandContext): read
     row('crashes', crashesText(detectionOf(node.config(), 3))),
   ]
   if (life.hasPages) lines.push(row('browser', `${url}/`))
-  if (!life.hasKey && life.isExposed) {
-    lines.push(
-      note('not encrypted: anyone who can reach this port can join and read; see hearsay keygen'),
-    )
-  }
-  if (life.label === '' && life.isExposed) {
-    lines.push(note('no --label: this cluster can merge with any other that has no label'))
-    lines.push(note(LABEL_CAUTION))
-  }
   if (flags.dev === true) lines.push(row('next', 'run the same command in a second terminal'))
   if (flags.dev === true && life.label === '')
     lines.push(

@@ -1,12 +1,12 @@
 // `hearsay doctor`: runs the checks of this host, and those of the agent if one runs. Prints the
 // worst finding first, each with a fix; exits 1 if any is worse than a note.
 
+import { stateFolder } from '../../node/state-folder.ts'
 import type { CommandContext, RunCommand } from '../command.ts'
 import { CommandError, exits } from '../contract.ts'
 import { isHealthy, note, worstFirst } from '../doctor/findings.ts'
 import { checkHost } from '../doctor/host-checks.ts'
 import type { Finding } from '../http/shapes.ts'
-import { stateFolder } from '../settings/state-folder.ts'
 import type { Printer } from '../terminal/printer.ts'
 import type { Shade } from '../terminal/style.ts'
 import { listed, plural, visible } from '../terminal/text.ts'

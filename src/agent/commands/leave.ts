@@ -2,11 +2,12 @@
 // member on another machine, run the command there.
 
 import { removalAdvice } from '../../host/base/removal-advice.ts'
+import { stateFolder } from '../../node/state-folder.ts'
 import { clientOf } from '../chosen-agent.ts'
 import type { AgentClient } from '../client.ts'
 import type { CommandContext, RunCommand } from '../command.ts'
 import { CommandError, exits } from '../contract.ts'
-import { readToken, runningAgents, stateFolder } from '../settings/state-folder.ts'
+import { readToken, runningAgents } from '../settings/agent-entries.ts'
 import { pasted, visible } from '../terminal/text.ts'
 
 /** Asks for confirmation, then tells the agent to leave. */

@@ -4,6 +4,7 @@
 import { type Config, Core, Random } from '../../core/index.ts'
 import { NONCE_BYTES } from '../../core/wire/index.ts'
 import { configOf, parseRecording, type Recording } from '../../host/index.ts'
+import { automaticKey } from '../../node/automatic-key.ts'
 import { NodeCipher } from '../../node/index.ts'
 import { type Replay, replay } from '../../sim/index.ts'
 import { type CommandContext, type RunCommand, textFlag } from '../command.ts'
@@ -16,7 +17,7 @@ import { durationText } from '../terminal/time.ts'
 /** Exit 0 if the replay matches the recording, 1 if it differs, 2 if there is nothing to replay. */
 export const simReplay: RunCommand = async (context) => {
   const [path = ''] = context.arguments
-  const { recording, config } = readIn(path, context)
+  const { recording, config } = await readIn(path, context)
   const core = new Core(config, {
     random: new Random(recording.seed),
     cipher: new NodeCipher(),
@@ -45,13 +46,13 @@ function play(core: Core, recording: Recording, path: string): Replay {
   }
 }
 
-function readIn(
+async function readIn(
   path: string,
   context: CommandContext,
-): { readonly recording: Recording; readonly config: Config } {
+): Promise<{ readonly recording: Recording; readonly config: Config }> {
   try {
     const recording = parseRecording(readRecording(path))
-    return { recording, config: configOf(recording, keysOf(context)) }
+    return { recording, config: configOf(recording, await keysOf(recording, context)) }
   } catch (error) {
     if (error instanceof CommandError) throw error
     const reason = reasonOf(error)
@@ -60,10 +61,15 @@ function readIn(
   }
 }
 
-function keysOf({ flags, io }: CommandContext): readonly Uint8Array[] {
+async function keysOf(
+  { hasAutomaticKey }: Recording,
+  { flags, io }: CommandContext,
+): Promise<readonly Uint8Array[]> {
   const file = textFlag(flags, 'keyringFile')
-  if (file === undefined) return []
-  return readKeys(file, io.platform).map((key) => new Uint8Array(Buffer.from(key, 'base64')))
+  if (file !== undefined)
+    return readKeys(file, io.platform).map((key) => new Uint8Array(Buffer.from(key, 'base64')))
+  const found = hasAutomaticKey ? await automaticKey() : undefined
+  return found !== undefined && 'key' in found ? [found.key] : []
 }
 
 function tell(done: Replay, name: string, { print, flags }: CommandContext): Exit {

@@ -1,12 +1,13 @@
 // The members of `hearsay up`, each a process of its own. Finds free ports for them, starts, kills
 // and restarts them under the same name and address, and ends them with their parent.
 
+import { stateFolder } from '../../node/state-folder.ts'
 import { clientOf } from '../chosen-agent.ts'
 import type { AgentClient } from '../client.ts'
 import type { CommandContext, MemberProcess, ReadyMessage, WorkerProcess } from '../command.ts'
 import { CommandError, exits } from '../contract.ts'
 import { tcpBindError, udpBindError } from '../port-check.ts'
-import { runningAgents, stateFolder } from '../settings/state-folder.ts'
+import { runningAgents } from '../settings/agent-entries.ts'
 import { visible } from '../terminal/text.ts'
 
 const NAMES =

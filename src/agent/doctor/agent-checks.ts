@@ -52,7 +52,7 @@ export async function checkAgent(agent: AgentToCheck): Promise<readonly Finding[
     others.length === 0 ? joinSeeds(node, listOf(agent.seeds)) : [],
   ])
   const findings = checkSurvey(await surveyed, node, [...checkFacts(facts), ...asked.flat()])
-  if (agent.isExposed || agent.isEncrypted) return findings
+  if (agent.isExposed) return findings
   return findings.map((one) => (one.check === 'label' ? { ...one, fix: BESIDE_PROJECTS } : one))
 }
 

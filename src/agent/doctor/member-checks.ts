@@ -7,7 +7,6 @@ import { META_BYTES_MAX } from '../../core/wire/index.ts'
 import type { Member } from '../../host/api/event-api.ts'
 import { differInFamily } from '../../host/base/address-families.ts'
 import { removalAdvice } from '../../host/base/removal-advice.ts'
-import { LABEL_CAUTION } from '../../node/label-advice.ts'
 import { metricOf } from '../http/agent-side.ts'
 import type { Finding } from '../http/shapes.ts'
 import { listed, pasted, plural, visible } from '../terminal/text.ts'
@@ -29,8 +28,6 @@ export interface AgentFacts {
   readonly waitingFor: readonly string[]
   readonly lag: { readonly p99Ms: number; readonly maxMs: number }
   readonly isEncrypted: boolean
-  /** It has a key, but accepts or sends plaintext; `exposure.ts` has the findings. */
-  readonly isHalfEncrypted?: boolean
   /** Gossip can be reached from other machines. */
   readonly isExposed: boolean
   readonly label: string
@@ -50,6 +47,7 @@ const checks: readonly Check[] = [
   clusterSize,
   advertised,
   encryption,
+  missingLabel,
   checkKeyUse,
   versions,
   tagSize,
@@ -127,28 +125,19 @@ function otherFamily(self: Member, others: readonly Member[]): readonly Finding[
   return [note('family', message, fix)]
 }
 
-function encryption({
-  isEncrypted,
-  isHalfEncrypted,
-  isExposed,
-  label,
-}: AgentFacts): readonly Finding[] {
-  if (!isExposed) return [good('encryption', 'gossip stays on this machine')]
-  const findings: Finding[] = []
-  if (isEncrypted) findings.push(good('encryption', 'gossip is encrypted'))
-  else if (isHalfEncrypted !== true) {
-    const message =
-      'gossip is not encrypted: anyone who can reach the port can join, read and forge messages'
-    const fix = '(umask 077; hearsay keygen > keys); then --keyring-file keys on every member'
-    findings.push(warning('encryption', message, fix))
-  }
-  if (label === '') {
-    const message = 'no label: another cluster without a label can merge with this one by accident'
-    findings.push(
-      note('label', message, `give every member the same --label, but ${LABEL_CAUTION}`),
-    )
-  }
-  return findings
+/** exposure.ts reports missing encryption. */
+function encryption({ isEncrypted, isExposed }: AgentFacts): readonly Finding[] {
+  if (!isEncrypted) return []
+  return [
+    good('encryption', `gossip is encrypted${isExposed ? '' : ', and stays on this machine'}`),
+  ]
+}
+
+function missingLabel({ isEncrypted, isExposed, label }: AgentFacts): readonly Finding[] {
+  if (isEncrypted || !isExposed || label !== '') return []
+  const message = 'no label: another cluster without a label can merge with this one by accident'
+  const fix = 'give all members a key, or a label as docs/production/change-the-label.md shows'
+  return [note('label', message, fix)]
 }
 
 function versions({ self, members }: AgentFacts): readonly Finding[] {

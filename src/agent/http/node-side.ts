@@ -139,7 +139,6 @@ export class NodeSide implements AgentSide {
       node: this.node,
       lag: this.lag(),
       isEncrypted: this.encrypted,
-      isHalfEncrypted: this.#exposureFacts().hasKey && !this.encrypted,
       isExposed: this.isExposed,
       label: this.label,
       seeds: Array.isArray(join) ? join.map(String) : undefined,

@@ -6,6 +6,7 @@ import { HearsayError } from '../../core/index.ts'
 import type { NodeEvent } from '../../host/api/event-api.ts'
 import type { Logger, Node } from '../../host/api/node-api.ts'
 import { LEAVE_TIMEOUT_MS } from '../../host/leaving.ts'
+import { stateFolder } from '../../node/state-folder.ts'
 import { eventKinds } from '../choices.ts'
 import type { CommandContext } from '../command.ts'
 import { CommandError, codeOf, type Exit, exits, reasonOf } from '../contract.ts'
@@ -16,8 +17,8 @@ import { readPages } from '../http/pages.ts'
 import { type RunningServer, type ServerOptions, startServer } from '../http/server.ts'
 import type { Finding } from '../http/shapes.ts'
 import type { AgentLog } from '../log.ts'
+import { enterAgent } from '../settings/agent-entries.ts'
 import { isOn, nodeOptionsOf, numberOf, type Settings, textOf } from '../settings/settings.ts'
-import { enterAgent, stateFolder } from '../settings/state-folder.ts'
 import { configRowsOf } from './config-rows.ts'
 import { hasPages, httpAddressOf, httpHint, httpTokenOf } from './http-address.ts'
 import { KeyFile } from './key-file.ts'
@@ -98,27 +99,18 @@ export class AgentLife {
     return this.#server !== undefined && hasPages(this.#options.settings)
   }
 
-  get hasKey(): boolean {
-    return this.#options.settings.keyring.length > 0
-  }
-
   /** All gossip is encrypted, in both directions. */
   get isEncrypted(): boolean {
     return this.#side.encrypted
   }
 
-  /** The ways in which the agent is open to outsiders although it has a key or a token. */
+  /** The ways in which the agent is open to outsiders. */
   get exposures(): readonly Finding[] {
     return this.#side.exposureFindings()
   }
 
   get label(): string {
     return textOf(this.#options.settings.byKey, 'label') ?? ''
-  }
-
-  /** Gossip can be reached from other machines. */
-  get isExposed(): boolean {
-    return this.#side.isExposed
   }
 
   /** Ends the agent; `leave` tells the cluster first, `close` does not. */
@@ -162,8 +154,6 @@ export class AgentLife {
     this.#cleanups.push(this.#keyFile.stop)
     const remind = () => {
       for (const { message, fix } of this.exposures) log.warn({ next: fix }, message)
-      if (this.hasKey || !this.isExposed) return
-      log.warn({}, 'gossip is not encrypted, and other machines can reach this member')
     }
     const timer = setInterval(remind, HOUR_MS)
     timer.unref()

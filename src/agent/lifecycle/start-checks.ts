@@ -54,7 +54,7 @@ export function startErrorOf(error: HearsayError): CommandError {
 function bindHint({ code, message }: HearsayError): string | undefined {
   if (code !== 'HEARSAY_BIND_FAILED') return undefined
   if (!message.includes('in use')) {
-    return 'give --bind an address of this machine; the default is 0.0.0.0, with --dev 127.0.0.1'
+    return 'give --bind an address of this machine; the default is 0.0.0.0, and 127.0.0.1 with --dev or without a key'
   }
   return 'leave --bind out to use the next free port, or find the process that uses it: ss -lunp'
 }
@@ -76,7 +76,7 @@ function asGiven(problem: string, { byKey, keysFrom, configFile = '' }: Settings
   const [, name = '', rest = ''] = /^(?:state\.)?(\w+)(?:\[\d+\])?: (.*)$/s.exec(problem) ?? []
   const row = optionRows.find((one) => isNamed(one, name))
   const shown = visible(rest.replace('state.dataDir', 'a folder for state'), 1000)
-  if (name === 'keyring') return `${visible(keysFrom ?? '--key')}: ${shown}`
+  if (name === 'keyring') return `${visible(keysFrom ?? name)}: ${shown}`
   if (row === undefined) return visible(problem, 1000)
   const origin = byKey.get(row.key)?.origin
   if (origin === 'file') return `${visible(configFile)}: ${row.key}: ${shown}`

@@ -3,7 +3,7 @@
 // at once, each with its line and the nearest valid name.
 
 import { nearest } from '../../host/base/suggest.ts'
-import { CommandError, exits, reasonOf } from '../contract.ts'
+import { CommandError, codeOf, exits, reasonOf } from '../contract.ts'
 import { visible } from '../terminal/text.ts'
 import { readSmallFile } from './bounded-file.ts'
 import type { Mistakes } from './config-errors.ts'
@@ -88,12 +88,9 @@ function readText(path: string): string {
     if (text !== undefined) return text
   } catch (error) {
     const message = `cannot read ${visible(path)}: ${reasonOf(error)}`
-    throw new CommandError(
-      exits.usage,
-      message,
-      'check the path in --config or HEARSAY_CONFIG',
-      error,
-    )
+    // Only errors of the system have a code. One of the encoding names its own next step.
+    const next = codeOf(error) === '' ? undefined : 'check the path in --config or HEARSAY_CONFIG'
+    throw new CommandError(exits.usage, message, next, error)
   }
   const message = `${visible(path)} is larger than 1 MiB, the limit for a configuration file`
   throw new CommandError(exits.usage, message, 'check that it is the right file')

@@ -1,5 +1,5 @@
-// The encryption keys of an agent: from `--key`, else `HEARSAY_KEY`, else the key file. A source
-// without a key is an error and never means "no encryption". No message shows a key.
+// The encryption keys of an agent: from `HEARSAY_KEY`, else the key file. A source without a key is an error.
+// No message shows a key.
 
 import { isThere } from '../../node/folders.ts'
 import { readKeyText } from '../../node/key-text.ts'
@@ -10,11 +10,8 @@ import { readSecretFile } from './secret-file.ts'
 import { isBlank } from './values.ts'
 
 const GOOD_ONE = 'hearsay keygen prints a good one'
-const NO_KEY = 'without a key, gossip would not be encrypted'
 
 export interface KeySource {
-  /** Texts of `--key`. */
-  readonly keys: readonly string[]
   readonly env: Environment
   readonly platform: NodeJS.Platform
 }
@@ -27,9 +24,7 @@ export interface Keyring {
 }
 
 /** Returns the keys to use; `file` is the key file, if one is set. Throws exit 2. */
-export function findKeys({ keys, env, platform }: KeySource, file: string | undefined): Keyring {
-  if (keys.length > 0)
-    return { keys: keys.flatMap((key) => typedKeys('--key', key)), from: '--key' }
+export function findKeys({ env, platform }: KeySource, file: string | undefined): Keyring {
   const variable = env.HEARSAY_KEY
   if (variable !== undefined && !isBlank(variable)) {
     return { keys: typedKeys('HEARSAY_KEY', variable), from: 'HEARSAY_KEY' }
@@ -37,7 +32,7 @@ export function findKeys({ keys, env, platform }: KeySource, file: string | unde
   if (file !== undefined) return { keys: readKeys(file, platform), from: file }
   const empty = ['HEARSAY_KEY', 'HEARSAY_KEYRING_FILE'].find((name) => isBlank(env[name] ?? 'none'))
   if (empty === undefined) return { keys: [], from: undefined }
-  const message = `${empty} is set and empty; ${NO_KEY}`
+  const message = `${empty} is set and empty`
   throw new CommandError(exits.usage, message, `give it a value, or unset it; ${GOOD_ONE}`)
 }
 
@@ -73,7 +68,7 @@ export function keysIn(source: string, text: string): readonly string[] {
 }
 
 function noKey(source: string): CommandError {
-  return new CommandError(exits.usage, `${source} holds no key; ${NO_KEY}`, GOOD_ONE)
+  return new CommandError(exits.usage, `${source} holds no key`, GOOD_ONE)
 }
 
 interface Part {

@@ -50,7 +50,12 @@ const choice = (...choices: readonly string[]): OptionKind => ({ kind: 'choice',
 
 const identityRows: readonly OptionRow[] = [
   row('name', text, 'Unique in the cluster: 1 to 128 of A–Z a–z 0–9 . _ -', 'the host name'),
-  row('bind', text, 'Address and port for gossip, UDP and TCP.', '0.0.0.0:7946, or the next free'),
+  row(
+    'bind',
+    text,
+    'Address and port for gossip, UDP and TCP.',
+    '0.0.0.0:7946, or the next free; without a key 127.0.0.1',
+  ),
   row(
     'advertise',
     text,
@@ -83,7 +88,13 @@ const identityRows: readonly OptionRow[] = [
     'none',
     'tag',
   ),
-  row('keyringFile', free, 'File with base64 keys, one per line; the first encrypts.', 'none'),
+  row(
+    'keyringFile',
+    free,
+    'File with base64 keys, one per line; the first encrypts.',
+    'an automatic key, on loopback only',
+  ),
+  row('plaintext', off, 'Run without a key, so that anyone who reaches the port can join.', 'off'),
   row('profile', choice('lan', 'wan', 'local'), 'Set of protocol defaults.', 'lan'),
   row(
     'application',

@@ -25,8 +25,6 @@ export interface SettingsSource {
   readonly flags: ReadonlyMap<string, readonly string[]>
   readonly env: Environment
   readonly configFile: string | undefined
-  /** Base64 keys of `--key`. */
-  readonly keys: readonly string[]
   readonly platform: NodeJS.Platform
 }
 
@@ -34,7 +32,7 @@ export interface Settings {
   readonly byKey: ReadonlyMap<string, Setting>
   /** Base64 keys, the one that encrypts first. */
   readonly keyring: readonly string[]
-  /** `--key`, `HEARSAY_KEY` or the key file; undefined without keys. */
+  /** `HEARSAY_KEY` or the key file; undefined without keys. */
   readonly keysFrom: string | undefined
   /** Remarks about settings that have no effect, or another effect than expected. */
   readonly remarks: readonly Remark[]
@@ -106,7 +104,9 @@ export function nodeOptionsOf(settings: Settings): NodeOptions {
     name: textOf(byKey, 'name'),
     bind: textOf(byKey, 'bind') ?? (dev ? '127.0.0.1' : undefined),
     advertise: textOf(byKey, 'advertise'),
-    label: textOf(byKey, 'label'),
+    // An agent belongs to no project until it joins one, so `--dev` and `hearsay join` need no label.
+    label: textOf(byKey, 'label') ?? (dev || join === undefined ? '' : undefined),
+    plaintext: isOn(byKey, 'plaintext'),
     keyring: settings.keyring.length > 0 ? settings.keyring : undefined,
     join,
     aloneAfterMs: numberOf(byKey, 'aloneAfter'),

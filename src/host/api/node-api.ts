@@ -63,14 +63,16 @@ export type FindSeeds = (options: {
 export interface NodeOptions extends Partial<Tunables> {
   /** Unique in the cluster. Default: the host name, with the port if it is not 7946. With `outboundOnly` on a host called `localhost`, name and port are random. */
   readonly name?: string | undefined
-  /** Where to listen: `host`, `host:port`, `[v6]:port` or the parts. Default 0.0.0.0:7946, or the next free port up to 7965. */
+  /** Where to listen: `host`, `host:port`, `[v6]:port` or the parts. Default 0.0.0.0:7946, or the next free port up to 7965. Without `keyring` or `plaintext`, only loopback. */
   readonly bind?: string | { readonly host?: string; readonly port?: number } | undefined
   /** The address that other members use. Default: the bound one, or for 0.0.0.0 and :: the one from which this machine reaches the seeds. */
   readonly advertise?: string | { readonly host?: string; readonly port?: number } | undefined
-  /** Name of the cluster. Packets with another label are ignored. Default: none. */
+  /** Name of the cluster. Packets with another label are ignored. Needed to join without `keyring` or `plaintext`. Default: none. */
   readonly label?: string | undefined
-  /** Encryption keys from `hearsay keygen`, as base64 text or 16, 24 or 32 bytes. The first encrypts, all decrypt. Default: no encryption. */
+  /** Encryption keys from `hearsay keygen`, as base64 text or 16, 24 or 32 bytes. The first encrypts, all decrypt. Default: the user's [automatic key](production/security.md#without-a-key), with which the node stays on this machine. */
   readonly keyring?: readonly (string | Uint8Array)[] | undefined
+  /** In place of `keyring`: no encryption, so anyone who reaches the port can join. For a cluster that has no key, such as one of Serf. Default false. */
+  readonly plaintext?: boolean | undefined
   /** Members to join: `host`, `host:port`, `[v6]:port`, `dns:name[:port]` or `srv:name`, or a function that returns such a list. Names are resolved again at each try, and tries never end. */
   readonly join?: string | readonly string[] | FindSeeds | undefined
   /** For the first instance of a service: if `join` leads to no member for this long, the node becomes ready alone and keeps searching. Behind a partition, it can then [grant locks a second time](guarantees/partitions.md#what-no-design-can-tell-apart). Default: never. A node whose seeds are only itself and free ports on `localhost` is ready at once. */

@@ -16,7 +16,6 @@ import { withAdvice } from './join-call.ts'
 import type { Resolved, ResolveSeeds, UnresolvedSeed } from './resolver.ts'
 import {
   FIRST_INSTANCE_HINT,
-  isScanned,
   isVacant,
   lateText,
   type SeedRound,
@@ -34,10 +33,9 @@ export interface JoiningParts {
   readonly hasOthers: () => boolean
   /** The addresses that have neither answered nor failed yet. */
   readonly dialled?: () => readonly JoinTarget[]
-  readonly hasKey?: boolean
   readonly portAdvice?: string | undefined
-  /** Receives the rejections of a round that may come from other projects, and so do not keep this node from starting. */
-  readonly onIgnored?: (failures: readonly JoinFailure[]) => void
+  /** Leaves out the rejections by other projects on this machine. */
+  readonly ownFailures?: (failures: readonly JoinFailure[]) => Promise<readonly JoinFailure[]>
   /** Whether the resolved seeds name this node. */
   readonly isSeed?: () => boolean
 }
@@ -177,7 +175,11 @@ export class Joining implements Part {
     const rest = resolved.targets.filter((target) => !early.has(target))
     const unresolved = resolved.failures.map(({ seed }) => seed)
     const last = commands.outcome({ kind: 'seeds', seeds: rest, unresolved }, { signal })
-    this.#judge(resolved, await Promise.all([...dials, last.then(dialledBy)]))
+    const dialled = await Promise.all([...dials, last.then(dialledBy)])
+    const all = dialled.flatMap(({ failures }) => failures)
+    const failures = (await this.#parts.ownFailures?.(all)) ?? all
+    if (this.#stop.signal.aborted) return
+    this.#judge(resolved, { reached: dialled.flatMap(({ reached }) => reached), failures })
   }
 
   /** Joins seeds while others are still being resolved. The first answer makes the node ready. */
@@ -190,14 +192,7 @@ export class Joining implements Part {
     return dialled
   }
 
-  #judge(resolved: Resolved, dials: readonly Dialled[]): void {
-    const reached = dials.flatMap((dialled) => dialled.reached)
-    // Other projects share the ports of this machine. With a key, a rejection may mean that ours is wrong.
-    const isIgnored = (failure: JoinFailure) =>
-      !this.#parts.hasKey && isScanned(failure) && showsProcess(failure)
-    const all = dials.flatMap((dialled) => dialled.failures)
-    const failures = all.filter((failure) => !isIgnored(failure))
-    this.#parts.onIgnored?.(all.filter(isIgnored))
+  #judge(resolved: Resolved, { reached, failures }: Dialled): void {
     const joined = reached.length > 0
     const hasOthers = this.#parts.hasOthers()
     // A regular look-up that has found only members says nothing new.

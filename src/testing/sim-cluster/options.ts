@@ -37,6 +37,7 @@ export interface SimNodeOptions
       | 'logger'
       | 'meta'
       | 'profile'
+      | 'plaintext'
       | 'signal'
       | 'splitBrain'
       | 'tags'
@@ -200,7 +201,7 @@ function namesOf(nodes: SimClusterOptions['nodes']): readonly string[] {
 /** The configuration of one node's core. Throws `HEARSAY_CONFIG` with all problems. */
 export function configOf(name: string, advertise: Address, options: SimNodeOptions) {
   const { logger, leaveTimeoutMs, aloneAfterMs, signal, host, limits, livesOn, ...others } = options
-  const { tags, keyring, allow, tracing, splitBrain, ...core } = others
+  const { tags, keyring, allow, tracing, splitBrain, plaintext, ...core } = others
   const wrongTags = Object.entries(tags ?? {}).flatMap(([key, text]) => tagProblem(key, text) ?? [])
   const problems = [...wrongTags, ...limitProblems(limits), ...[loggerProblem(logger) ?? []].flat()]
   problems.push(...tracingProblems(tracing), ...splitBrainProblems(splitBrain))

@@ -14,7 +14,13 @@ import { socketIoAdapter } from 'hearsay/socketio'
 import { Server } from 'socket.io'
 
 const { NAME, SEED } = process.env
-const options = { name: NAME, bind: '127.0.0.1:0', join: SEED, tracing: openTelemetry() }
+const options = {
+  name: NAME,
+  label: 'test',
+  bind: '127.0.0.1:0',
+  join: SEED,
+  tracing: openTelemetry(),
+}
 const node = await createNode(options)
 const mark = (name) => trace.getTracer('shop').startSpan(name).end()
 

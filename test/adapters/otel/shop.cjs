@@ -3,7 +3,13 @@
 /** Takes the modules, so that each way of loading them runs the same code. */
 module.exports = async function shop({ createNode, createServer, openTelemetry, trace }) {
   const { NAME, SEED } = process.env
-  const options = { name: NAME, bind: '127.0.0.1:0', join: SEED, tracing: openTelemetry() }
+  const options = {
+    name: NAME,
+    label: 'test',
+    bind: '127.0.0.1:0',
+    join: SEED,
+    tracing: openTelemetry(),
+  }
   const node = await createNode(options)
   const inSpan = (name, work) =>
     trace.getTracer('shop').startActiveSpan(name, (span) => work().finally(() => span.end()))

@@ -6,7 +6,12 @@ import { expressStore } from 'hearsay/limits'
 import { runOnce } from 'hearsay/once'
 
 const [dataDir] = process.argv.slice(2)
-const common = { label: 'permission', bind: 'localhost:0', logger: false }
+const common = {
+  label: 'permission',
+  keyring: [Buffer.alloc(32, 7)],
+  bind: 'localhost:0',
+  logger: false,
+}
 const a = await createNode({ name: 'a', ...common, ...(dataDir && { state: { dataDir } }) })
 const b = await createNode({ name: 'b', ...common, join: a.address })
 await b.ready({ atLeast: 2 })

@@ -5,7 +5,13 @@ import { createNode } from 'hearsay'
 
 export async function joinedNode() {
   const { SEED, BIND } = process.env
-  const node = await createNode({ name: `${process.pid}`, bind: BIND, join: SEED, logger: false })
+  const node = await createNode({
+    name: `${process.pid}`,
+    label: 'test',
+    bind: BIND,
+    join: SEED,
+    logger: false,
+  })
   await node.ready({ atLeast: 3 })
   // A second later all three own keys.
   while (node.owners('', 3).length < 3) {

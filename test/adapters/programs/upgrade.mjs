@@ -10,7 +10,13 @@ const members = []
 for (const name of ['released', 'hearsay']) {
   const entries = ['', '/socketio', '/graphql', '/mqemitter', '/next']
   const all = Object.assign({}, ...(await Promise.all(entries.map((one) => import(name + one)))))
-  const options = { name, bind: '127.0.0.1:0', join: members[0]?.node.address, logger: false }
+  const options = {
+    name,
+    keyring: [Buffer.alloc(32, 7)],
+    bind: '127.0.0.1:0',
+    join: members[0]?.node.address,
+    logger: false,
+  }
   members.push({ ...all, node: await all.createNode(options) })
 }
 await Promise.all(members.map(({ node }) => node.ready({ atLeast: 2 })))

@@ -36,6 +36,7 @@ async function apiOf(api) {
 }
 
 const common = {
+  label: 'test',
   bind: '127.0.0.1:0',
   logger: { debug: nothing, info: nothing, warn, error: nothing },
 }

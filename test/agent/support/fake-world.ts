@@ -170,7 +170,7 @@ function fakeNode(world: FakeWorld, name: string, options: NodeOptions): Node {
       suspicionMult: 4,
       suspicionMaxTimeoutMult: 6,
       ...options,
-      encrypted: options.keyring !== undefined && options.keyring.length > 0,
+      encrypted: options.plaintext !== true,
       bind: world.member(name, name).address,
     }),
     leave: async () => {

@@ -6,7 +6,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Exit } from '../../../src/agent/contract.ts'
 import { run } from '../../../src/agent/run.ts'
-import { runningAgents, stateFolder } from '../../../src/agent/settings/state-folder.ts'
+import { readToken, runningAgents } from '../../../src/agent/settings/agent-entries.ts'
+import { stateFolder } from '../../../src/node/state-folder.ts'
 import { stateIn } from '../../systems.ts'
 import { FakeWorld } from './fake-world.ts'
 import { type Outcome, partsOf, runWords, Terminal, type TerminalOptions } from './terminal.ts'
@@ -36,7 +37,6 @@ export async function startAgent(
   const ended = run(argv, terminal.io, partsOf(world))
   await terminal.until(({ log, err }) => log.includes('"started"') || err !== '')
   const [entry] = runningAgents(stateFolder(env, process.platform), process.platform)
-  const { readToken } = await import('../../../src/agent/settings/state-folder.ts')
   const token = entry === undefined ? '' : readToken(entry.tokenFile, process.platform)
   return {
     world,

@@ -201,7 +201,7 @@ function exportsTable(exports: readonly Export[]): string {
 
 /** Options of `createNode` whose flags have another name. */
 const FLAGS: Readonly<Record<string, readonly string[]>> = {
-  keyring: ['--keyring-file', '--key'],
+  keyring: ['--keyring-file'],
   state: ['--data-dir', '--durability'],
 }
 

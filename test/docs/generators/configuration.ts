@@ -99,7 +99,6 @@ const KEYS = `## Keys
 \`hearsay keygen\` prints a key. The configuration file never contains one. The agent takes keys from the first of these
 places that has some:
 
-- \`--key BASE64\`. Other users of the machine can see it in the list of processes.
 - \`HEARSAY_KEY\`, with commas between several keys
 - \`keyringFile\`, with one base64 key per line and comments behind \`#\`, or a JSON list as Serf has it. Other users
   must not be able to change the file. All may read it only if the agent's own user cannot write it, as with secrets in containers:
@@ -107,17 +106,23 @@ places that has some:
 
 The first key encrypts, and all of them decrypt. A key has 16, 24 or 32 bytes. Padding is optional, and quotes or
 \`KEY=\` around a key are ignored. Keys of 24 and 32 bytes may be hexadecimal; 32 hexadecimal digits are base64 of 24
-bytes, as in Serf. A place that is named but has no key is an error, and never means "no encryption".
+bytes, as in Serf. A place that is named but has no key is an error. If none is named, the agent [stays on its machine](production/security.md#without-a-key).
 
-### The token of the HTTP API
+### The state folder
 
-The agent makes a new token at each start. It stores the token in the state folder of its user, with mode 0600, as
-\`agents/PID.token\`. Commands of the same user find it there. The folder is the first of these that is writable:
+It holds the [automatic key](production/security.md#without-a-key), and the tokens of running agents.
 
 | system | state folder |
 | --- | --- |
-| Linux, macOS | \`$XDG_STATE_HOME/hearsay\`, by default \`~/.local/state/hearsay\`; else \`hearsay-UID\` in the folder for temporary files |
+| Linux, macOS | \`$XDG_STATE_HOME/hearsay\`, by default \`~/.local/state/hearsay\` |
 | Windows | \`%LOCALAPPDATA%\\hearsay\` |
+
+Without a writable home, it is \`hearsay-UID\` in the folder for temporary files.
+
+### The token of the HTTP API
+
+The agent makes a new token at each start. It stores the token in the state folder, with mode 0600, as
+\`agents/PID.token\`. Commands of the same user find it there.
 
 To keep one token over restarts, set \`httpTokenFile\`. Commands of other users and machines need the token in
 \`HEARSAY_TOKEN\`.`
@@ -132,7 +137,7 @@ hearsay api-1: error: a listener threw an error; the node continues (listener: u
     at file:///srv/shop/invalidate.js:12:9
 \`\`\`
 
-They report what somebody must mend: two nodes with one name, another key or label, gossip that other machines can read,
+They report what somebody must mend: two nodes with one name, another key or label,
 rejected state, a failing disk, and errors thrown by your listeners, merges and codecs. Members that join, leave or fail
 are not in this log. Listen to \`member-failed\` for them.
 

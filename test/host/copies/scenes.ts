@@ -7,9 +7,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, vi } from 'vitest'
 import { z } from 'zod'
-import { runningAgents, stateFolder } from '../../../src/agent/settings/state-folder.ts'
+import { runningAgents } from '../../../src/agent/settings/agent-entries.ts'
 import { realClock } from '../../../src/host/index.ts'
 import type { Node } from '../../../src/index.ts'
+import { stateFolder } from '../../../src/node/state-folder.ts'
 import type { SimCluster } from '../../../src/testing/index.ts'
 import { stateIn } from '../../systems.ts'
 import { inSpan, Recorder } from '../reports/tracing/recorder.ts'
@@ -116,7 +117,7 @@ export const SCENES: Record<string, (stage: Stage) => Promise<void> | void> = {
   },
 
   async 'two nodes with sockets'({ one, other }) {
-    const options = { bind: '127.0.0.1:0', join: [], logger: false } as const
+    const options = { label: 'copies', bind: '127.0.0.1:0', join: [], logger: false } as const
     const open = ({ node }: Copy) =>
       node.openNode(options, (config, parts) => new one.core.Core(config, parts))
     const first = await open(one)

@@ -54,7 +54,7 @@ test.each([
     clock.run(1000)
     await ready
     await settled()
-    expect(lines.filter((line) => line.startsWith('warn this node has no key'))).toHaveLength(count)
+    expect(lines.filter((line) => line.includes('and another key'))).toHaveLength(count)
     await node.close()
   },
 )

@@ -14,7 +14,13 @@ export const TOKEN = 'a-token-of-sixteen-letters-or-more'
 /** Starts a node that ends with the test. */
 export async function startNode(name: string, seed?: Node): Promise<Node> {
   const joining = seed === undefined ? {} : { join: seed.address }
-  const node = await createNode({ name, bind: '127.0.0.1:0', logger: false, ...joining })
+  const node = await createNode({
+    name,
+    label: 'test',
+    bind: '127.0.0.1:0',
+    logger: false,
+    ...joining,
+  })
   onTestFinished(() => node.close())
   if (seed !== undefined) await node.ready({ atLeast: 2 })
   return node

@@ -118,6 +118,7 @@ export class Agent {
     const http = site.http(host)
     return [
       'agent',
+      '--plaintext',
       ...['--name', this.name, '--bind', site.gossip(host), '--log-format', 'json'],
       ...['--data-dir', join(this.#folder, 'data'), '--durability', 'fsync'],
       ...['--http', http, '--http-name', http, '--http-token-file', this.#tokenFile],

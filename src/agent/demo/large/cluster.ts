@@ -36,7 +36,13 @@ export class LargeCluster {
       })
     }
     const profile = textFlag(context.flags, 'profile') as Profile | undefined
-    const options = { bind: '127.0.0.1:0', join: agent.address, profile, logger: false } as const
+    const options = {
+      label: '',
+      bind: '127.0.0.1:0',
+      join: agent.address,
+      profile,
+      logger: false,
+    } as const
     for (const [index, worker] of this.#workers.entries()) {
       const share = names.filter((_, at) => at % processes.length === index)
       worker.call('start', share, count, options).catch(fail)

@@ -24,13 +24,9 @@ export function logForeign(
   log(parts, 'warn', `packet:${keyTrouble}`, line, { from: from.toString() })
 }
 
-/** Whether both nodes stay on this machine, and ours has no key. Several projects then share the ports. */
+/** Whether both nodes stay on this machine, where several projects share the ports. */
 export function isLocalTrial({ config }: Port, peer: Address): boolean {
-  return (
-    config.keyring.length === 0 &&
-    isLoopbackHost(config.advertise.host) &&
-    isLoopbackHost(peer.host)
-  )
+  return isLoopbackHost(config.advertise.host) && isLoopbackHost(peer.host)
 }
 
 const OTHER_PROJECT_EVERY_MS = 3_600_000

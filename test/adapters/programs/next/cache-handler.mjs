@@ -5,5 +5,5 @@ import { nextCacheHandler } from 'hearsay/next'
 
 const { NAME: name, SEED: join } = process.env
 export default nextCacheHandler(() =>
-  createNode({ name, bind: '127.0.0.1:0', join, logger: false }),
+  createNode({ name, label: 'test', bind: '127.0.0.1:0', join, logger: false }),
 )

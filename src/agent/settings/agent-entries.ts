@@ -2,14 +2,13 @@
 // user's state folder, both of mode 0600. Commands remove the entries of ended processes. Machines
 // and containers may share the folder, so entries from another process table are left alone.
 
-import { accessSync, constants, lstatSync, readdirSync, rmSync } from 'node:fs'
-import { homedir, tmpdir } from 'node:os'
+import { lstatSync, readdirSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import * as v from 'valibot'
 import { ofProcess } from '../../host/base/copies.ts'
-import { makeFolders, nearestFolder } from '../../node/folders.ts'
+import { makeFolders } from '../../node/folders.ts'
 import { isSameBoot, macBootMs, processTable } from '../../node/machine.ts'
-import { codeOf, type Environment } from '../contract.ts'
+import { codeOf } from '../contract.ts'
 import { readSecretFile, writeSecretFile } from './secret-file.ts'
 
 const entrySchema = v.object({
@@ -26,42 +25,6 @@ const entrySchema = v.object({
 /** One running agent of this user. */
 export interface AgentEntry extends v.InferOutput<typeof entrySchema> {
   readonly tokenFile: string
-}
-
-/**
- * Returns the user's state folder: `$XDG_STATE_HOME/hearsay`, `~/.local/state/hearsay` or
- * `%LOCALAPPDATA%\hearsay`. A container's user often has no home, or cannot write to it. Then it is
- * a folder of its own among the temporary files, and commands look there too.
- */
-export function stateFolder(env: Environment, platform: NodeJS.Platform): string {
-  if (platform === 'win32') {
-    return join(env.LOCALAPPDATA ?? join(homedir(), 'AppData', 'Local'), 'hearsay')
-  }
-  const { XDG_STATE_HOME: given = '' } = env
-  if (given !== '') return join(given, 'hearsay')
-  const home = env.HOME ?? homeFolder()
-  const folder = join(home, '.local/state/hearsay')
-  if (home !== '' && isWritable(folder)) return folder
-  return join(tmpdir(), `hearsay-${process.getuid?.() ?? 0}`)
-}
-
-/** Returns the home folder; empty if there is none, for which Node throws an error. */
-function homeFolder(): string {
-  try {
-    return homedir()
-  } catch {
-    return ''
-  }
-}
-
-/** Tells whether the folder can be written, or created. */
-function isWritable(folder: string): boolean {
-  try {
-    accessSync(nearestFolder(folder), constants.W_OK)
-    return true
-  } catch {
-    return false
-  }
 }
 
 export interface NewEntry {

@@ -1,0 +1,35 @@
+// The checked options of a node, as options.ts returns them.
+
+import type { CoreOptions, Durability } from '../core/index.ts'
+import type { FindSeeds, LoggerOption, NodeOptions } from '../host/index.ts'
+
+/** The checked options; addresses are not resolved yet. */
+export interface Plan {
+  readonly name: string | undefined
+  readonly bind: PartialEndpoint
+  readonly advertise: PartialEndpoint
+  readonly seeds: readonly string[]
+  readonly findSeeds: FindSeeds | undefined
+  readonly aloneAfterMs: number | undefined
+  readonly splitBrain?: NodeOptions['splitBrain']
+  readonly logger: LoggerOption | undefined
+  readonly leaveTimeoutMs: number
+  readonly signal: AbortSignal | undefined
+  readonly state: StatePlan | undefined
+  readonly tracing?: NodeOptions['tracing']
+  /** The node has neither `keyring` nor `plaintext`, so protected-mode.ts applies. */
+  readonly hasAutomaticKey: boolean
+  /** All options of the core except name and address. */
+  readonly core: Omit<CoreOptions, 'name' | 'advertise'>
+}
+
+/** Where and how a node stores its state. */
+export interface StatePlan {
+  readonly dataDir: string
+  readonly durability: Durability
+}
+
+export interface PartialEndpoint {
+  readonly host?: string | undefined
+  readonly port?: number | undefined
+}
