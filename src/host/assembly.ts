@@ -12,6 +12,7 @@
 import type { Config, Millis } from '../core/index.ts'
 import type { Waiting } from './api/waiting-api.ts'
 import { Commands } from './base/async/commands.ts'
+import { EffectCalls } from './base/async/effect-calls.ts'
 import { Emitter } from './base/emitter.ts'
 import type { Part } from './base/part.ts'
 import { Coordination } from './coordination/coordination.ts'
@@ -76,7 +77,8 @@ function addBase(given: NodeParts) {
   const isLogged = given.logsMembers ?? given.logger !== undefined
   const unixMs = () => clock.now() + driver.wallOffsetMs
   const hub = new Hub({ clock, logger, faults, limits, unixMs, memberLog, isLogged, bindContext })
-  const services = { clock, logger, faults, limits, failed }
+  const effects = new EffectCalls({ clock, logger, faults })
+  const services = { clock, logger, faults, limits, failed, effects }
   return { ...given, ...services, selfName, driver, commands, persistence, memberLog, hub }
 }
 
@@ -200,6 +202,8 @@ function stateOf(parts: ReturnType<typeof addMessaging>): StateOfNode {
   const joined = (waiting: Waiting) => readiness.wait(waiting, 'sync: joining the cluster')
   return new StateOfNode({
     ...new StateCommands({
+      config: parts.config,
+      effects: parts.effects,
       commands,
       clock,
       faults,
@@ -210,6 +214,7 @@ function stateOf(parts: ReturnType<typeof addMessaging>): StateOfNode {
       joined,
     }),
     ...{ aloneAfterMs, clock, faults, joined, limits, logger, peerNames, selfName },
+    effects: parts.effects,
     reads: machine.state,
     request: messenger.request,
     onRequest: messenger.onRequest,

@@ -337,7 +337,7 @@ describe('shared maps', () => {
     expect((await agent.ask('kv set k 1 --acks all')).err).toBe('set k, held by 2 members\n')
     const few = await agent.ask('kv set k 2 --acks 3')
     expect(few.exit).toBe(5)
-    expect(few.err).toContain('2 of 3 members have acknowledged the write in time; it stays')
+    expect(few.err).toContain('2 of 3 members hold it')
     expect((await agent.ask('kv set k v --own --acks 2')).exit).toBe(0)
     expect((await agent.ask('kv rm k --yes --acks 3')).exit).toBe(5)
     for (const acks of ['0', 'most', '-1']) {

@@ -262,7 +262,7 @@ describe('shared values', () => {
     await using agent = await startAmongOthers()
     const write = async (query: string) => await change(agent, 'PUT', `maps/m/k?${query}`, '1')
     expect((await write('acks=majority')).body).toMatchObject({ acked: 2, needed: 2 })
-    expect((await write('acks=5&timeoutMs=100')).body).toMatchObject({ acked: 2, needed: 5 })
+    expect((await write('acks=5&timeoutMs=100')).status).toBe(504)
     for (const query of ['acks=0', 'acks=most', 'timeoutMs=0', 'timeoutMs=60001', 'ttlMs=-1']) {
       expect((await write(query)).status).toBe(400)
     }

@@ -69,10 +69,10 @@ describe('a call that waits for virtual time', () => {
   test('gives one hint that names the call and complete()', async () => {
     const hints = watchHints()
     await using cluster = await simCluster({ nodes: 3 })
-    const write = () => cluster.node('n1').state.map('tenants').set('acme', 1, { acks: 'all' })
-    const first = write()
-    expect(await hints()).toEqual([expect.stringContaining('complete(node.state.map(…).set(…))')])
-    const second = write()
+    const sync = () => cluster.node('n1').state.sync()
+    const first = sync()
+    expect(await hints()).toEqual([expect.stringContaining('complete(node.state.sync(…))')])
+    const second = sync()
     expect(await hints()).toHaveLength(1)
     await cluster.complete(Promise.all([first, second]))
   })
@@ -83,7 +83,6 @@ describe('a call that waits for virtual time', () => {
     ['node.channel(…).send', (node) => node.channel('c').send('n2', 'x')],
     ['node.topic(…).publish', (node) => node.topic('t').publish('x')],
     ['node.keys.list', (node) => node.keys.list()],
-    ['node.state.own.set', (node) => node.state.own.set('k', 1, { acks: 'all' })],
   ])('is also found in %s', async (name, call) => {
     const hints = watchHints()
     await using cluster = await simCluster({
@@ -100,6 +99,15 @@ describe('a call that waits for virtual time', () => {
     const waiting = Promise.allSettled([call(cluster.node('n1'))])
     expect(await hints()).toEqual([expect.stringContaining(`${name}() waits`)])
     await cluster.complete(waiting)
+  })
+
+  test('is a write only if the test awaits it, and then time passes by itself', async () => {
+    await using cluster = await simCluster({ nodes: 3 })
+    const startMs = cluster.nowMs
+    const write = cluster.node('n1').state.map('tenants').set('acme', 1, { acks: 'all' })
+    await realTurns()
+    expect(cluster.nowMs).toBe(startMs)
+    expect(await write).toEqual({ acked: 3, needed: 3 })
   })
 
   test('stays an unhandled rejection if the test ignores its failure', async () => {

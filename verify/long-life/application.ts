@@ -78,8 +78,7 @@ export class Application {
     await state.max('longest').offer(id.length)
     await state.custom<number>('highest', { merge: Math.max }).merge('length', id.length)
     for (const acks of ['majority', 'all'] as const) {
-      const { acked, needed } = await state.map('flags').set('sale', id, { acks })
-      if (acked < needed) throw new Error(`acks: '${acks}' gets ${acked} of ${needed} members`)
+      await state.map('flags').set('sale', id, { acks })
     }
     await state.sync()
   }

@@ -89,8 +89,8 @@ const rows: readonly Row[] = [
     aim: 'recovers',
     by: 'storms of presence',
     file: 'host/state/presence/page-writer.ts',
-    find: '{ lease: true }',
-    replace: '{}',
+    find: 'lease: true',
+    replace: 'lease: false',
   },
   {
     name: 'first-connection-ends-presence',

@@ -52,8 +52,7 @@ async function values(node: Node, note: Note): Promise<Calls> {
       await state.set('busy').remove(id)
     },
     async acks(id) {
-      const { acked, needed } = await state.map('flags').set('sale', id, { acks: 'majority' })
-      if (acked < needed) throw new Error(`${acked} of ${needed} members have the write`)
+      await state.map('flags').set('sale', id, { acks: 'majority' })
     },
     async presence(id) {
       users.shift()?.untrack()

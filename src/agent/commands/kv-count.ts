@@ -2,7 +2,7 @@
 
 import type { RunCommand } from '../command.ts'
 import { CommandError, type Exit, exits } from '../contract.ts'
-import { acksQuery, answerMs, exitOfAcks, syncQuery } from '../kv/acks.ts'
+import { answerMs, exitOfAcks, syncQuery, writeWait } from '../kv/acks.ts'
 import { visible } from '../terminal/text.ts'
 
 /** Adds to a counter and prints its new value. */
@@ -10,8 +10,8 @@ export const kvIncr: RunCommand = async (context): Promise<Exit> => {
   const { print, arguments: args } = context
   const [param = ''] = args
   const by = amountOf(args[1])
-  const question = { param, query: acksQuery(context), body: { by } }
-  const done = await context.agent().ask('count', { ...question, timeoutMs: answerMs(context) })
+  const question = { param, body: { by }, ...writeWait(context) }
+  const done = await context.agent().ask('count', question)
   const text = () => print.line(String(done.value))
   print.answer({ kind: done.kind, body: done, names: [param], text })
   return exitOfAcks(done)

@@ -2,7 +2,7 @@
 
 import type { CommandContext, RunCommand } from '../command.ts'
 import { CommandError, type Exit, exits } from '../contract.ts'
-import { acksQuery, answerMs, exitOfAcks, syncQuery } from '../kv/acks.ts'
+import { answerMs, exitOfAcks, syncQuery, writeWait } from '../kv/acks.ts'
 import { exitOfList, WHOLE } from '../kv/whole-list.ts'
 import { listed, plural, visible } from '../terminal/text.ts'
 
@@ -44,11 +44,11 @@ async function change(
     throw new CommandError(exits.usage, 'an element is empty; it needs at least one character')
   }
   const client = context.agent()
-  const query = acksQuery(context)
+  const wait = writeWait(context)
   let done = { acked: 1, needed: 1 }
   for (const [at, key] of elements.entries()) {
     try {
-      done = await client.ask(route, { param, key, query, timeoutMs: answerMs(context) })
+      done = await client.ask(route, { param, key, ...wait })
     } catch (error) {
       // The elements before the failed one are changed already; the later ones are not.
       if (at > 0) print.talk(`${word} ${shownOf(elements.slice(0, at))}`)

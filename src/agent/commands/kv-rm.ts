@@ -2,7 +2,7 @@
 
 import type { RunCommand } from '../command.ts'
 import { exits } from '../contract.ts'
-import { acksQuery, ackText, answerMs, exitOfAcks } from '../kv/acks.ts'
+import { ackText, exitOfAcks, writeWait } from '../kv/acks.ts'
 import { askKey } from '../kv/key.ts'
 import { writtenScopeOf } from '../kv/key-scope.ts'
 import { plural, visible } from '../terminal/text.ts'
@@ -25,7 +25,7 @@ export const kvRm: RunCommand = async (context) => {
     print.talk('cancelled; nothing was changed')
     return exits.failed
   }
-  const question = { key, query: acksQuery(context), timeoutMs: answerMs(context) }
+  const question = { key, ...writeWait(context) }
   const done =
     scope.kind === 'own'
       ? await client.ask('deleteOwnKey', question)

@@ -8,7 +8,7 @@ import { VALUE_BYTES_MAX } from '../../core/wire/state-limits.ts'
 import { UNREADABLE_HINT } from '../client-errors.ts'
 import { type CommandContext, type RunCommand, textFlag } from '../command.ts'
 import { CommandError, codeOf, type Exit, exits } from '../contract.ts'
-import { acksQuery, ackText, answerMs, exitOfAcks } from '../kv/acks.ts'
+import { ackText, exitOfAcks, writeWait } from '../kv/acks.ts'
 import { type JsonFile, readJsonFile } from '../kv/json-file.ts'
 import { type KeyScope, writtenScopeOf } from '../kv/key-scope.ts'
 import { unreadableNote } from '../kv/readable.ts'
@@ -99,14 +99,14 @@ async function write(
   { key, value: body, type, advice, life }: Write,
 ): Promise<Exit> {
   const { print } = context
-  const acks = acksQuery(context)
+  const wait = writeWait(context)
   const client = context.agent()
   const isJudged = scope.kind === 'map' && type !== 'text' && type !== 'bytes'
   const note = isJudged
     ? await unreadableNote(client, { map: scope.map, key, value: body }, advice)
     : undefined
-  const query = { ...life, ...acks, ...(isJudged ? { check: 'true' } : {}) }
-  const question = { key, query, body, timeoutMs: answerMs(context) }
+  const query = { ...life, ...wait.query, ...(isJudged ? { check: 'true' } : {}) }
+  const question = { key, query, body, timeoutMs: wait.timeoutMs }
   const done =
     scope.kind === 'own'
       ? await client.ask('setOwnKey', question)

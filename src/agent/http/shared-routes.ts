@@ -19,6 +19,7 @@ const WRITES = [
   'HEARSAY_DISK_FAILED',
   'HEARSAY_NOT_SHARING',
   'HEARSAY_CLOCK_AHEAD',
+  'HEARSAY_TIMEOUT',
 ] as const
 
 export const sharedRoutes = {

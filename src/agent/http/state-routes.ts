@@ -24,6 +24,7 @@ const WRITES = [
   'HEARSAY_NOT_SHARING',
   'HEARSAY_DISK_FAILED',
   'HEARSAY_CLOCK_AHEAD',
+  'HEARSAY_TIMEOUT',
 ] as const
 
 export const stateRoutes = {

@@ -195,7 +195,7 @@ export const namesQuery = v.object({
 
 const acks = {
   acks: members(
-    'waits until this number of members hold the write, the agent included, or a `majority`, or `all` living ones',
+    'waits until this number of members hold the write, the agent included, or a `majority`, or `all` living ones; default: a second member, if there is one',
     'all',
     'majority',
   ),

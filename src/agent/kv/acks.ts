@@ -3,13 +3,17 @@
 
 import { type CommandContext, textFlag } from '../command.ts'
 import { CommandError, type Exit, exits } from '../contract.ts'
-import { ANSWER_MS, waitText } from '../member-wait.ts'
+import { ANSWER_MS, memberWait, waitText } from '../member-wait.ts'
 import { visible } from '../terminal/text.ts'
 
-/** Builds the query of a write; with `--acks`, `--timeout` limits the wait. Throws exit 2. */
-export function acksQuery(context: CommandContext): { acks?: string; timeoutMs?: string } {
+/** A write without `--acks` outlasts the detection of a failed member. */
+const WRITE_MS = 30_000
+
+/** The query of a write, and the timeout of its request. `--timeout` limits the wait. Throws exit 2. */
+export function writeWait(context: CommandContext) {
   const acks = membersFlag(context, 'acks', ['all', 'majority'])
-  return acks === undefined ? {} : { acks, timeoutMs: waitText(context.timeoutMs) }
+  const { query, timeoutMs } = memberWait(context, acks ? context.timeoutMs : WRITE_MS)
+  return { query: { ...query, ...(acks && { acks }) }, timeoutMs }
 }
 
 /** Builds the query of a read; with `--sync`, `--timeout` limits the wait. Throws exit 2. */
@@ -29,10 +33,9 @@ function membersFlag(
   throw new CommandError(exits.usage, message)
 }
 
-/** The timeout of the request: a little longer than the agent itself waits for members. */
+/** The timeout of a read: a little longer than the agent itself waits for members. */
 export function answerMs({ flags, timeoutMs }: CommandContext): number {
-  const isWaiting = textFlag(flags, 'acks') !== undefined || textFlag(flags, 'sync') !== undefined
-  return isWaiting ? timeoutMs + ANSWER_MS : timeoutMs
+  return textFlag(flags, 'sync') === undefined ? timeoutMs : timeoutMs + ANSWER_MS
 }
 
 export interface Acknowledged {

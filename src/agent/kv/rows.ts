@@ -20,7 +20,7 @@ const nodes: FlagRow = {
 }
 const acks: FlagRow = {
   flags: '--acks <count>',
-  help: 'wait until this number of members hold it, the agent included, or majority, or all; exit code 5 on timeout',
+  help: 'wait until this number of members hold it, the agent included, or majority, or all (default: a second member, if there is one); exit code 5 on timeout',
   values: ['majority', 'all'],
 }
 const sync: FlagRow = {
@@ -42,7 +42,7 @@ const valueFlags = [
 ]
 
 const READ_TIMEOUT = 'time limit for the agent and for --sync, such as 500ms or 5s'
-const WRITE_TIMEOUT = 'time limit for the agent and for --acks, such as 500ms or 5s'
+const WRITE_TIMEOUT = 'time limit for the agent and for other members, such as 500ms or 5s'
 const forms = ['json', 'ndjson'] as const
 
 /** `kv`, and its subcommands after it. */

@@ -40,6 +40,11 @@ export const errorTable = {
         retry: 'Only if idempotent: it ran, perhaps beside the next holder.',
         next: 'Stop when `signal` aborts. Raise `ttlMs`, or find out why the [lease](guarantees/leases.md) was not renewed.',
       },
+      unconfirmed: {
+        cause: 'Too few members confirmed a write or broadcast in time.',
+        retry: 'Only if idempotent: it has taken effect on this node, and goes on spreading.',
+        next: 'Run `hearsay doctor`, and look for [members that lack the value](troubleshooting/values.md).',
+      },
       overloaded: {
         cause: 'Load shedding: the receiver expected to miss the deadline of the request.',
         retry: 'Safe after a pause: the handler did not run.',

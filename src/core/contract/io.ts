@@ -212,6 +212,8 @@ export type Command =
   | { readonly kind: 'state-sync'; readonly peers: SyncPeers; readonly timeoutMs: Millis }
   /** Waits until members hold all earlier writes of own or of shared keys; outcome `acknowledged`. */
   | { readonly kind: 'state-wait'; readonly keys: 'own' | 'shared'; readonly acks: Quorum }
+  /** A caller waits for the unsent writes. With `isInTurn`, it made them as soon as its last call had ended. Outcome `ok`. */
+  | { readonly kind: 'state-hurry'; readonly isInTurn: boolean }
   /** Begins to hand over the writes made so far, as `leave` does, but admits further ones. Outcome `ok`, at once. */
   | { readonly kind: 'state-hand-over'; readonly timeoutMs: Millis }
   /** Sets the rules by which custom values of this map are merged; outcome `ok`. */
@@ -239,8 +241,11 @@ export type Command =
 
 /** The number of members that must hold a write, including ourselves, and the time limit. */
 export interface Quorum {
-  /** `majority`: more than half of the members that hold state, or the newer of two equal halves. `all`: the living ones. */
-  readonly needed: number | 'majority' | 'all'
+  /**
+   * `second`: two, or this node while it is alone. `majority`: more than half of the members that hold state,
+   * or the newer of two equal halves. `all`: the living ones.
+   */
+  readonly needed: number | 'second' | 'majority' | 'all'
   readonly timeoutMs: Millis
 }
 
@@ -264,8 +269,13 @@ export type Outcome =
       readonly reached: readonly string[]
       readonly failures: readonly JoinFailure[]
     }
-  /** This many members hold a write, including ourselves; too few after a timeout. */
-  | { readonly kind: 'acknowledged'; readonly acked: number; readonly needed: number }
+  /** This many members hold a write, including ourselves; too few after a timeout, and then some that lack it. */
+  | {
+      readonly kind: 'acknowledged'
+      readonly acked: number
+      readonly needed: number
+      readonly lacking?: readonly string[]
+    }
   /** We hold everything that this many other members held. */
   | { readonly kind: 'synced'; readonly synced: number; readonly needed: number }
   | { readonly kind: 'event'; readonly event: EventId }

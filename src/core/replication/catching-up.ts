@@ -42,7 +42,7 @@ type Sync = Extract<Command, { kind: 'state-sync' }>
 export function catchUp(parts: PullParts<Uses>, { peers, timeoutMs }: Sync, id: CommandId): void {
   const { catchUps: progress, syncWaits } = parts.state
   if (syncWaits.groups.size === 0) progress.askedByName.clear()
-  const isMajority = peers === 'majority'
+  const rule = peers === 'majority' ? peers : 'count'
   // A quorum includes this node; a number of peers does not.
   const count = typeof peers === 'object' ? 1 : peers
   const needed = typeof count === 'string' ? membersNeeded(parts, count) : count + 1
@@ -51,7 +51,7 @@ export function catchUp(parts: PullParts<Uses>, { peers, timeoutMs }: Sync, id: 
   const [sinceMs, untilMs] = [parts.now, parts.now + timeoutMs]
   const wait = { version: ++progress.calls, sinceMs, untilMs, finished }
   const counted = typeof peers === 'object' ? progress.only(peers.name) : progress
-  if (waitForQuorum(parts, syncWaits, { progress: counted, needed, isMajority }, wait))
+  if (waitForQuorum(parts, syncWaits, { progress: counted, needed, rule }, wait))
     askDue(parts, untilMs)
 }
 

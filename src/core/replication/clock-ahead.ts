@@ -5,7 +5,7 @@
 // A report holds until the member's next acknowledgement, or until it is too old. It counts only for
 // versions that this run has written, so the wrong clock of an earlier run blocks no writes.
 
-import type { Millis, Outcome, Quorum } from '../contract/io.ts'
+import type { Millis, Outcome } from '../contract/io.ts'
 import { log } from '../kernel/port/parts.ts'
 import type { OwnFeed } from '../state/own-feed.ts'
 import type { Acknowledgement } from '../wire/acknowledgement.ts'
@@ -45,18 +45,18 @@ export function rejectedBy(parts: StateFacts<'own'>): number {
 
 /**
  * The problem if most members would refuse a write. With only one other member, its clock may be wrong
- * as well, so only writes with `acks` are refused.
+ * as well, so only writes that wait for it are refused.
  */
 export function refusedProblem(
   parts: StateFacts,
   owned: OwnFeed | undefined,
-  acks: Quorum | undefined,
+  isAcknowledged: boolean,
 ): Outcome | undefined {
   const refusals = refusing(parts, owned)
   const members = refusals.length
   // The median is right as long as most members are.
   const aheadMs = refusals[Math.floor((members - 1) / 2)]
-  if (aheadMs === undefined || (members === 1 && acks === undefined)) return undefined
+  if (aheadMs === undefined || (members === 1 && !isAcknowledged)) return undefined
   return { kind: 'unheard', members, aheadMs }
 }
 

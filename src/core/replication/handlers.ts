@@ -4,6 +4,7 @@ import { drop, log } from '../kernel/port/parts.ts'
 import type { Member } from '../kernel/swim/member.ts'
 import type { DropReason } from '../wire/limits.ts'
 import { decodeStateMessage } from '../wire/state-messages.ts'
+import { noteReceipts } from './acknowledgements.ts'
 import { compareWith, receiveSync } from './anti-entropy.ts'
 import { catchUpTick, noteAnswer } from './catching-up.ts'
 import { checkClock, checkClockOnce, receiveContent, sendContent } from './checksums.ts'
@@ -87,6 +88,7 @@ export function receiveState(parts: PullParts<Uses>, payload: Uint8Array, member
   if (typeof message === 'string') return refuse(parts, message, member)
   parts.counters.add('state_messages_received_total')
   if (message.kind === 'rumor') {
+    if (noteReceipts(parts, member.name, message)) settleQuorums(parts, parts.state.waits)
     receiveRumor(parts, message, member)
     return checkClockOnce(parts)
   }

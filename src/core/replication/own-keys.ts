@@ -39,7 +39,7 @@ export function setOwn(
   const problem =
     sizeProblem(write.key, write.value) ??
     sharingProblem(parts) ??
-    refusedProblem(parts, parts.state.owned, acks)
+    refusedProblem(parts, parts.state.owned, acks !== undefined)
   if (problem !== undefined) return refuseWrite(parts, id, problem)
   const owned = openOwned(parts)
   let what = writeEntry(parts, owned, write)
@@ -58,7 +58,7 @@ export function deleteOwn(
   id: CommandId,
 ) {
   const { owned } = parts.state
-  const problem = sharingProblem(parts) ?? refusedProblem(parts, owned, acks)
+  const problem = sharingProblem(parts) ?? refusedProblem(parts, owned, acks !== undefined)
   if (problem !== undefined) return refuseWrite(parts, id, problem)
   if (owned?.feed.replica.find(key)?.kind === 'set') {
     deleteEntry(parts, owned, key)

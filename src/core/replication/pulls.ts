@@ -19,9 +19,9 @@ import { encodeMessage, type StreamMessage } from '../wire/messages.ts'
 import { FEEDS_HELD_MAX } from '../wire/state-limits.ts'
 import { decodeStateMessage, encodePull, type StateChunk } from '../wire/state-messages.ts'
 import type { Delta, FeedRecord } from '../wire/state-parts.ts'
-import { isForUs, noteAcknowledgement } from './acknowledgements.ts'
+import { acknowledge, isForUs, noteAcknowledgement } from './acknowledgements.ts'
 import { NO_RANGE } from './deltas.ts'
-import { isSharing } from './partners.ts'
+import { findPartner, isSharing } from './partners.ts'
 import type { Group } from './replication-state.ts'
 import { applyChunk } from './slicing.ts'
 import type { PullParts, StateFacts } from './state-parts.ts'
@@ -142,6 +142,10 @@ function goOn(
   const { pulls } = parts.state
   const pull = pulls.end(name)
   if (pull === undefined) return
+  // The writer of an announced value may wait for this.
+  const hasWritten = pull.spreads === true && deltas.some((delta) => delta.name === name)
+  const writer = hasWritten ? findPartner(parts, name) : undefined
+  if (writer !== undefined) acknowledge(parts, writer)
   if (!chunk.more) {
     pulls.noteFinished(pull)
     pull.finished?.()

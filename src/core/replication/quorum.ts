@@ -1,5 +1,6 @@
-// Completes writes once enough members hold them. Members acknowledge our feeds in every comparison.
-// Those that have not acknowledged a write in time are asked: first for an acknowledgement alone, then
+// Completes writes once enough members hold them. The packet of an awaited write asks its first receivers
+// for an acknowledgement (write-tree.ts). The receipts of neighbours and all comparisons carry one, too.
+// Members that have not acknowledged a write in time are asked: first for an acknowledgement alone, then
 // by a full comparison. Calls of `sync` (catching-up.ts) end by the same rules.
 //
 // A wait ends once: with enough members, or at its time limit with the number so far. After half a
@@ -7,12 +8,13 @@
 // failed member and its replacement would otherwise both count.
 
 import type { CommandId, Millis, Outcome, Quorum } from '../contract/io.ts'
-import { done, log } from '../kernel/port/parts.ts'
+import { done } from '../kernel/port/parts.ts'
 import type { Member } from '../kernel/swim/member.ts'
 import { majorityOf } from '../majority/majority.ts'
-import type { OwnFeed } from '../state/own-feed.ts'
-import type { Progress, QuorumGroup, QuorumWait, Waits } from '../state/waits.ts'
+import { OwnFeed } from '../state/own-feed.ts'
+import type { GroupKey, Progress, QuorumGroup, QuorumWait, Waits } from '../state/waits.ts'
 import { askForAcknowledgement, compareWith } from './anti-entropy.ts'
+import { refusedProblem } from './clock-ahead.ts'
 import { isMajority, recounted } from './counted-members.ts'
 import { partnerNames, reachablePartners, usualRttMs } from './partners.ts'
 import type { Group } from './replication-state.ts'
@@ -24,6 +26,8 @@ type Uses = Exclude<Group, 'ring'>
 
 /** A write spreads for this long before members are asked. */
 const FIRST_ASK_MS = 12
+/** A write for a second member waits so long for a receipt instead. That covers its pace, and a repair by the ring. */
+const RECEIPT_MS = 250
 const ASK_EVERY_MS = 60
 /** After so many questions without success, the member is compared with. */
 const QUESTIONS = 2
@@ -34,6 +38,8 @@ const ASK_SLOWLY_MS = 500
 const HALF_AFTER_MS = 500
 /** More members are asked than needed, in case some are slow. */
 export const SPARE = 1.25
+/** The most members that a failed wait names. */
+const NAMES_MAX = 5
 const ALL = Number.POSITIVE_INFINITY
 
 /** Completes the command of a write: at once, or when as many members hold it as it asks for. */
@@ -45,24 +51,28 @@ export function finishWrite(
 ) {
   if (acks === undefined) return done(parts, id, { kind: 'ok' })
   const needed = membersNeeded(parts, acks.needed)
-  const version = owned?.feed.replica.base ?? 0
+  const rule = acks.needed === 'second' || acks.needed === 'majority' ? acks.needed : 'count'
   const finished = (acked: number, quorum = countOf(parts, needed)) => {
-    if (needed === ALL && acked < quorum && owned) warnOfLacking(parts, owned, version)
-    done(parts, id, { kind: 'acknowledged', acked, needed: quorum })
+    const refusal = acked < quorum ? refusedProblem(parts, owned, true) : undefined
+    if (refusal !== undefined) return done(parts, id, refusal)
+    const lacking = acked < quorum && owned ? lackingNames(parts, owned, version) : undefined
+    done(parts, id, { kind: 'acknowledged', acked, needed: quorum, ...(lacking && { lacking }) })
   }
+  const version = owned?.feed.replica.base ?? 0
   // This node has written nothing, so all members hold all of it.
   if (owned === undefined) {
-    const members = countOf(parts, needed)
+    const members = Math.min(countOf(parts, needed), rule === 'second' ? countOf(parts, ALL) : ALL)
     return finished(members, members)
   }
-  hurrySpread(parts, owned)
+  // A write that needs only a second member keeps its pace, so that a hot key costs no more packets.
+  if (rule !== 'second') hurrySpread(parts, owned)
   const [sinceMs, untilMs] = [parts.now, parts.now + acks.timeoutMs]
   const wait = { version, sinceMs, untilMs, finished }
   const { waits, asksByName } = parts.state
   if (waits.groups.size === 0) asksByName.clear()
-  const group = { progress: owned, needed, isMajority: acks.needed === 'majority' }
-  if (!waitForQuorum(parts, waits, group, wait)) return
-  expectTask(parts, 'quorum', Math.min(parts.now + firstAskMs(parts), untilMs))
+  if (!waitForQuorum(parts, waits, { progress: owned, needed, rule }, wait)) return
+  const askMs = rule === 'second' ? RECEIPT_MS : firstAskMs(parts)
+  expectTask(parts, 'quorum', Math.min(parts.now + askMs, untilMs))
 }
 
 /** Asking all members before their answers can be here would cost the writer what its relays save. */
@@ -72,29 +82,25 @@ function firstAskMs(parts: StateFacts<'waits' | 'count'>): Millis {
   return FIRST_ASK_MS + (isRelayed ? 2 * usualRttMs(parts) : 0)
 }
 
-/** Callers of `acks: 'all'` seldom read the result. */
-function warnOfLacking(parts: LocalParts, owned: OwnFeed, version: number): void {
+function lackingNames(parts: StateFacts, owned: OwnFeed, version: number): readonly string[] {
   const lacking = reachablePartners(parts).filter(({ name }) => owned.heldBy(name) < version)
-  const members = lacking
-    .slice(0, 10)
-    .map(({ name }) => name)
-    .join(', ')
-  const text =
-    "a write with acks: 'all' has timed out, so these members may read the old value: check them with hearsay why"
-  log(parts, 'warn', 'state-acks', text, { members })
+  return lacking.slice(0, NAMES_MAX).map(({ name }) => name)
 }
 
 /** Adds a wait, or finishes it at once. Returns whether it was added. */
 export function waitForQuorum(
   parts: StateFacts,
   waits: Waits,
-  group: Omit<QuorumGroup, 'waits'>,
+  key: GroupKey,
   wait: QuorumWait,
 ): boolean {
-  const held = heldVersions(parts, group.progress)
-  const isMet = heldByEnough(held, group) >= wait.version
-  if (isMet) finish(wait, held)
-  else waits.add(group, wait)
+  const group = waits.find(key)
+  // It cannot be met before the earlier waits of its group.
+  if (group !== undefined) return group.waits.push(wait) > 0
+  const held = heldVersions(parts, key.progress)
+  const isMet = heldByEnough(held, key) >= wait.version
+  if (isMet) finish(wait, held, key)
+  else waits.groups.add({ ...key, waits: [wait] })
   return !isMet
 }
 
@@ -104,8 +110,11 @@ export function refuseWrite(parts: LocalParts, id: CommandId, outcome: Outcome):
   done(parts, id, outcome)
 }
 
-function finish({ version, finished }: QuorumWait, held: readonly number[]): void {
-  finished(held.filter((one) => one >= version).length)
+function finish({ version, finished }: QuorumWait, held: readonly number[], { rule }: GroupKey) {
+  const lacking = held.findIndex((one) => one < version)
+  const acked = lacking < 0 ? held.length : lacking
+  if (rule === 'second') finished(Math.min(2, acked), Math.min(2, held.length))
+  else finished(acked)
 }
 
 /** How many members must hold a write, this node included. */
@@ -114,6 +123,7 @@ export function membersNeeded(
   needed: Quorum['needed'],
 ): number {
   if (needed === 'all') return ALL
+  if (needed === 'second') return 2
   return needed === 'majority' ? majorityOf(recounted(parts).size) : needed
 }
 
@@ -123,8 +133,9 @@ export function countOf(parts: StateFacts, needed: number): number {
 }
 
 /** The highest version that the needed members hold, given `heldVersions`. */
-function heldByEnough(held: readonly number[], { needed }: Pick<QuorumGroup, 'needed'>): number {
-  return (needed === ALL ? held.at(-1) : held[needed - 1]) ?? 0
+function heldByEnough(held: readonly number[], { needed, rule }: GroupKey): number {
+  const isAll = needed === ALL || (rule === 'second' && held.length === 1)
+  return (isAll ? held.at(-1) : held[needed - 1]) ?? 0
 }
 
 // ---- completing -----------------------------------------------------------------------------
@@ -133,7 +144,9 @@ function heldByEnough(held: readonly number[], { needed }: Pick<QuorumGroup, 'ne
 export function settleQuorums(parts: StateFacts, waits: Waits): void {
   for (const group of waits.groups) {
     const held = heldVersions(parts, group.progress)
-    for (const wait of waits.takeHeld(group, heldByEnough(held, group))) finish(wait, held)
+    const met = waits.takeHeld(group, heldByEnough(held, group))
+    if (met.length > 0) group.metMs = parts.now
+    for (const wait of met) finish(wait, held, group)
   }
 }
 
@@ -155,13 +168,21 @@ export function endDueWaits(parts: LocalParts<'held' | 'count'>, waits: Waits): 
   let untilMs = Number.POSITIVE_INFINITY
   settleQuorums(parts, waits)
   for (const group of waits.groups) {
-    if (group.isMajority) settleHalf(parts, waits, group)
-    const late = waits.takeLate(group, parts.now)
+    if (group.rule === 'majority') settleHalf(parts, waits, group)
+    const late = waits.takeLate(
+      group,
+      isRefused(parts, group) ? Number.POSITIVE_INFINITY : parts.now,
+    )
     const held = late.length === 0 ? [] : heldVersions(parts, group.progress)
-    for (const wait of late) finish(wait, held)
+    for (const wait of late) finish(wait, held, group)
     for (const wait of group.waits) untilMs = Math.min(untilMs, wait.untilMs)
   }
   return untilMs
+}
+
+/** Whether most members refuse the feed because of our clock, so that waiting would not help. */
+function isRefused(parts: StateFacts, { progress }: QuorumGroup): boolean {
+  return progress instanceof OwnFeed && refusedProblem(parts, progress, true) !== undefined
 }
 
 /**
@@ -181,11 +202,18 @@ export function quorumTick(parts: PacketParts<Uses>): void {
   const { waits } = parts.state
   const untilMs = endDueWaits(parts, waits)
   if (waits.groups.size === 0) return
-  const lacking = new Set([...waits.groups].flatMap((group) => toAsk(parts, group)))
+  const due = [...waits.groups].filter((group) => isDue(parts, group))
+  const lacking = new Set(due.flatMap((group) => toAsk(parts, group)))
   let tries = Number.POSITIVE_INFINITY
   for (const member of lacking) tries = Math.min(tries, ask(parts, member))
-  const every = tries <= TRIES_FAST ? ASK_EVERY_MS : ASK_SLOWLY_MS
+  const every = tries <= TRIES_FAST || due.length === 0 ? ASK_EVERY_MS : ASK_SLOWLY_MS
   expectTask(parts, 'quorum', Math.min(parts.now + every, untilMs))
+}
+
+/** While receipts end the waits for a second member, questions would only add packets. */
+function isDue(parts: StateFacts, { rule, waits, metMs = 0 }: QuorumGroup): boolean {
+  if (rule !== 'second') return true
+  return parts.now >= Math.max(metMs, waits[0]?.sinceMs ?? 0) + RECEIPT_MS + usualRttMs(parts)
 }
 
 /** The missing number of members, and a few more. */

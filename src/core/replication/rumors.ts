@@ -5,6 +5,7 @@
 // A received delta is news or an echo. Invariant: outside the tree, only news is passed on, so copies that
 // cross do not multiply. An echo confirms that its sender has the delta.
 
+import { RECEIPTS_VERSION } from '../contract/meta.ts'
 import type { Member } from '../kernel/swim/member.ts'
 import { compare, recordOf } from '../state/digest.ts'
 import { sixteenthBit } from '../state/feed-hash.ts'
@@ -12,12 +13,12 @@ import { feedKeyOf, SHARED_CHANNEL } from '../state/feed-id.ts'
 import { bytesOf, type StateRumorItem } from '../state/rumor-pool.ts'
 import { encodeRumor, LAST_LEVEL, type StateRumor } from '../wire/state-messages.ts'
 import type { Delta } from '../wire/state-parts.ts'
-import { acknowledge } from './anti-entropy.ts'
+import { acknowledge } from './acknowledgements.ts'
 import { applyDelta } from './deltas.ts'
 import { findPartner, isSharing, partnerTest, ringNeighbours } from './partners.ts'
 import { startPull } from './pulls.ts'
 import type { Group } from './replication-state.ts'
-import { keepForNeighbours, offer, oweReceipts, receiveReceipts } from './ring.ts'
+import { keepForNeighbours, offer, oweReceipts, receiveReceipts, sendReceipts } from './ring.ts'
 import { itemOf, queueUnsent, sendState } from './rumor-packets.ts'
 import type { LocalParts, PacketParts, PullParts, StateFacts } from './state-parts.ts'
 import { expectSpread, expectTask, runIfDue } from './tasks.ts'
@@ -105,16 +106,29 @@ function receiveDeltas(parts: PacketParts<Uses>, rumor: StateRumor, member: Memb
   const isFromTree = rumor.level !== undefined
   const news = rumor.deltas.flatMap((delta) => take(parts, delta, member, isFromTree) ?? [])
   const near = ringNeighbours(parts)
-  const owed = news.length > 0 ? near : near.filter((one) => one === member)
-  oweReceipts(parts, owed, rumor.deltas.map(feedKeyOf), bytesOf(news))
+  const feeds = rumor.deltas.map(feedKeyOf)
+  const served = answerWriter(parts, rumor, feeds)
+  const owed = near.filter((one) => one !== served && (news.length > 0 || one === member))
+  oweReceipts(parts, owed, feeds, bytesOf(news))
   if (!parts.members.self.isLeaf) {
     keepForNeighbours(parts, news)
     const isFromWriter = rumor.toAll && news.every(({ delta }) => delta.name === member.name)
     if (isFromTree) relay(parts, withOvertaken(parts, news, rumor), rumor)
     else if (news.length > 0 && !isFromWriter) gossip(parts, news, near)
   }
-  const writer = rumor.asks ? findPartner(parts, rumor.deltas[0]?.name ?? '') : undefined
-  if (writer !== undefined && parts.members.canReach(writer)) acknowledge(parts, writer)
+}
+
+/** Acknowledges the deltas if their writer asks for that. Returns the writer if it got a receipt, and so needs no other. */
+function answerWriter(
+  parts: PacketParts<Uses>,
+  { asks, asksReceiver, deltas }: StateRumor,
+  feeds: readonly string[],
+): Member | undefined {
+  const writer = asks || asksReceiver ? findPartner(parts, deltas[0]?.name ?? '') : undefined
+  if (writer === undefined || !parts.members.canReach(writer)) return undefined
+  if (writer.version < RECEIPTS_VERSION) return void acknowledge(parts, writer)
+  sendReceipts(parts, writer, new Set(feeds))
+  return writer
 }
 
 /** Adds the deltas that this node already had by a copy. Its subtree still waits for them. */

@@ -16,12 +16,12 @@ import { handOver } from './handing-over.ts'
 import { receiveState } from './handlers.ts'
 import { deleteOwn, setOwn } from './own-keys.ts'
 import { answerPull } from './pull-answers.ts'
-import { finishWrite } from './quorum.ts'
+import { finishWrite, settleQuorums } from './quorum.ts'
 import { defineCustom, putShared } from './shared-writes.ts'
 import { continueApplying } from './slicing.ts'
 import type { StateParts } from './state-parts.ts'
 import { noteJoin, wakeFeeds } from './sync-schedule.ts'
-import { expectSyncWith, noteOverload } from './tasks.ts'
+import { expectSyncWith, hurryAwaited, noteOverload } from './tasks.ts'
 import { dropOwnKeys } from './unknown-members.ts'
 import { retryAllEarlyFeeds, setWall } from './wall-clock.ts'
 export const stateService = {
@@ -40,6 +40,10 @@ export const stateService = {
     'state-delete': deleteOwn,
     'state-wait'(parts, { keys, acks }, id) {
       finishWrite(parts, id, keys === 'own' ? parts.state.owned : parts.state.shared, acks)
+    },
+    'state-hurry'(parts, { isInTurn }, id) {
+      hurryAwaited(parts, isInTurn)
+      done(parts, id, DONE)
     },
     'state-sync': catchUp,
     'state-hand-over'(parts, { timeoutMs }, id) {
@@ -107,6 +111,7 @@ function observe(parts: StateParts, news: News): void {
 function memberChanged(parts: StateParts, news: MemberChange): void {
   const { change, member, goneSinceMs, isFromTable } = news
   if (change !== 'suspect') reactToMember(parts, change, member)
+  if (member.isGone) settleQuorums(parts, parts.state.waits)
   if (change !== 'join') return
   // This may be a new process, which holds nothing of what its name has acknowledged.
   for (const own of [parts.state.owned, parts.state.shared]) own?.forget(member.name)

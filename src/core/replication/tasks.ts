@@ -16,6 +16,8 @@ const NEWCOMER_MS = 20
 const PULL_RETRY_MS = 100
 /** Writes within this time go into one packet. */
 const GATHER_MS = 5
+/** A writer sends about this many copies of a packet at most. */
+const COPIES_MAX = 10
 const ALARM_LATE_MS = 20
 
 /** The pause between two looks for tombstones while nothing changes. Agreements advance only with comparisons. */
@@ -47,10 +49,27 @@ export function expectSpread(parts: LocalParts<'push'>, { pace }: OwnFeed): void
   expectTask(parts, 'spread', Math.max(pace.dueMs, parts.state.spreadMs + GATHER_MS))
 }
 
-/** Sends the unsent writes of a feed without waiting for more, because a caller waits for them. */
+/** Sends the unsent writes of a feed without regard to their pace. */
 export function hurrySpread(parts: LocalParts<'push'>, owned: OwnFeed): void {
   owned.pace.hurry(parts.now)
   expectSpread(parts, owned)
+}
+
+/**
+ * Sends due writes with the next tick, and asks for acknowledgements, because a caller waits. Only a caller
+ * that writes in turn is exempt from the budgets: no further write would come to fill its packet.
+ */
+export function hurryAwaited(parts: LocalParts<'own' | 'push'>, isInTurn: boolean): void {
+  const { state, members, now } = parts
+  for (const owned of [state.owned, state.shared]) {
+    if (isInTurn) owned?.pace.hurry(now)
+    if (owned === undefined || owned.pace.dueMs > now) continue
+    state.isAwaited = true
+    owned.pace.noteAnswered(members.size - 1)
+    const isSoon = isInTurn || parts.timers.dueAt('state:spread') === now
+    if (isSoon || state.hurriedPackets.spend(now, Math.min(members.size - 1, COPIES_MAX)))
+      expectTask(parts, 'spread', now)
+  }
 }
 
 /** Continues long work in the next step. Membership has such work, too, and shares the timer. */

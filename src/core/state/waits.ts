@@ -23,19 +23,22 @@ export interface QuorumGroup {
   readonly progress: Progress
   /** Members, including this node; Infinity for all that are alive. */
   readonly needed: number
-  readonly isMajority: boolean
+  /** Fewer members can be enough: the newer half for `majority`, and a node that is alone for `second`. */
+  readonly rule: 'count' | 'majority' | 'second'
   waits: QuorumWait[]
+  /** When a wait of this group was last met. */
+  metMs?: number
 }
+
+export type GroupKey = Pick<QuorumGroup, 'progress' | 'needed' | 'rule'>
 
 export class Waits {
   readonly groups = new Set<QuorumGroup>()
 
-  add({ progress, needed, isMajority }: Omit<QuorumGroup, 'waits'>, wait: QuorumWait): void {
-    const group = [...this.groups].find(
-      (one) => one.progress === progress && one.needed === needed && one.isMajority === isMajority,
-    )
-    if (group === undefined) this.groups.add({ progress, needed, isMajority, waits: [wait] })
-    else group.waits.push(wait)
+  find({ progress, needed, rule }: GroupKey): QuorumGroup | undefined {
+    for (const one of this.groups)
+      if (one.progress === progress && one.needed === needed && one.rule === rule) return one
+    return undefined
   }
 
   /** Removes and returns the waits for versions up to `held`. */

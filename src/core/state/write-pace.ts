@@ -17,6 +17,8 @@ const PACKETS_AT_ONCE = 90
 const PACKETS_PER_SECOND = 300
 /** One send counts as at most this many packets, so no write waits longer than 100 ms. */
 const COST_MAX = 30
+/** So many members answer a send for which a caller waits. */
+const ANSWERS = 2
 const NEVER = Number.POSITIVE_INFINITY
 
 /** Tells recent versions from old ones, without a time for each. Versions rise with time, so one bound is enough. */
@@ -55,6 +57,11 @@ export class WritePace {
     if (this.dueMs <= nowMs) return
     this.#cost = this.#isRepeat ? Math.min(receivers, COST_MAX) : 0
     this.dueMs = this.#isRepeat ? this.#packets.nextAt(nowMs, this.#cost) : nowMs
+  }
+
+  /** Charges a send of repeats with its acknowledgements, too. */
+  noteAnswered(receivers: number): void {
+    if (this.#cost > 0) this.#cost = Math.min(receivers + ANSWERS, COST_MAX)
   }
 
   /** Ends the wait of the unsent writes. */

@@ -46,6 +46,8 @@ export interface RumorExtras {
   readonly level?: number | undefined
   /** The writer waits for an acknowledgement. Without deltas, the sender waits for receipts. */
   readonly asks?: boolean | undefined
+  /** With a level: only the receiver acknowledges, and not its subtree as well. */
+  readonly asksReceiver?: boolean | undefined
   /** For each of `haves`: the ranges that the sender holds above a gap. */
   readonly ranges?: readonly (readonly VersionRange[])[] | undefined
   /** `haves` only name feeds, and the sender asks for their `ranges`. */
@@ -100,10 +102,12 @@ export function encodeRumor(
   deltas: readonly Uint8Array[],
   haves: readonly FeedRecord[],
   toAll = false,
-  { level = -1, asks, ranges, wants }: RumorExtras = {},
+  { level = -1, asks, asksReceiver, ranges, wants }: RumorExtras = {},
 ): Uint8Array {
   const writer = beginFrame(TYPE.rumor)
-  const flags = (toAll ? RUMOR.toAll : 0) | (asks ? RUMOR.asks : 0) | (ranges ? RUMOR.hasRanges : 0)
+  // A level implies `toAll`, so that bit is free there, and is cleared for `asksReceiver`.
+  const first = toAll && !asksReceiver ? RUMOR.toAll : 0
+  const flags = first | (asks ? RUMOR.asks : 0) | (ranges ? RUMOR.hasRanges : 0)
   writer.u8(flags | (wants ? RUMOR.wants : 0) | ((level + 1) << RUMOR.levelShift))
   writeDeltas(writer, deltas)
   writeRecords(writer, haves)
@@ -206,7 +210,8 @@ function readRumor(reader: ByteReader): StateRumor {
   const level = flags >> RUMOR.levelShift === 0 ? undefined : (flags >> RUMOR.levelShift) - 1
   const asks = (flags & RUMOR.asks) !== 0
   const wants = flags & RUMOR.wants ? true : undefined
-  return { kind: 'rumor', toAll, deltas, haves, level, asks, ranges, wants }
+  const rumor = { kind: 'rumor', toAll, deltas, haves, level, asks, ranges, wants } as const
+  return toAll || level === undefined ? rumor : { ...rumor, toAll: true, asksReceiver: true }
 }
 
 function readBeats(reader: ByteReader): StateBeats {

@@ -4,11 +4,15 @@
 /** How a write is done. */
 export interface WriteOptions {
   /**
-   * Waits until so many members hold the write, this node included: a number, or a majority of all members
-   * that hold state. `all` waits for each living member that this node can reach. Default: does not wait.
+   * Waits until so many members hold the write, this node included: a number, a majority of all members
+   * that hold state, or `all` living members that this node can reach. Default: a second member, if there
+   * is one. `1` does not wait.
    */
   readonly acks?: number | 'majority' | 'all' | undefined
-  /** How long to wait for them. Default 5000. Then the call resolves with `acked` below `needed`, and the write stays. */
+  /**
+   * How long to wait for them. Then the call rejects with `HEARSAY_TIMEOUT`, although the write stays and spreads.
+   * Default: 30 s, which outlasts the detection of a failed member; 5 s for a number or a majority.
+   */
   readonly timeoutMs?: number | undefined
 }
 
@@ -22,7 +26,7 @@ export interface OwnWriteOptions extends WriteOptions {
 export interface Written {
   /** Members known to hold it, this node included. */
   readonly acked: number
-  /** How many were asked for. If `acked` is lower, the time was over; the write stays and spreads. */
+  /** How many were needed. */
   readonly needed: number
 }
 

@@ -11,6 +11,7 @@ import {
 import type { SharedKind, StateReadyOptions } from '../api/shared-api.ts'
 import type { NodeState } from '../api/state-api.ts'
 import type { Waiting } from '../api/waiting-api.ts'
+import type { EffectCalls } from '../base/async/effect-calls.ts'
 import { CallTable } from '../base/call-table.ts'
 import type { Clock } from '../base/clock.ts'
 import { codecs } from '../base/codecs.ts'
@@ -32,6 +33,7 @@ export interface NodeStateParts
     WatchersParts,
     Omit<VouchingParts, 'isFetching'> {
   readonly clock: Clock
+  readonly effects: EffectCalls
   readonly selfName: string
   readonly aloneAfterMs?: number | undefined
   readonly reads: StateReads

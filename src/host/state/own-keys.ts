@@ -20,6 +20,7 @@ import {
   checkWriteOptions,
   readFlag,
 } from '../base/arguments.ts'
+import type { EffectCalls } from '../base/async/effect-calls.ts'
 import { checkNames } from '../base/option-names.ts'
 import type { MemberChange } from '../base/part.ts'
 import { payloadText, valueBytes } from '../base/payload.ts'
@@ -27,6 +28,7 @@ import type { StateAsker } from './state-commands.ts'
 import { Watchers, type WatchersParts } from './watchers.ts'
 
 export interface OwnStateParts extends WatchersParts {
+  readonly effects: EffectCalls
   readonly selfName: string
   readonly reads: StateReads
   readonly memberView: (name: string) => MemberView | undefined
@@ -54,7 +56,8 @@ export class OwnState {
   }
 
   get own(): OwnKeys {
-    return { ...this.of(this.#parts.selfName), set: this.#set, delete: this.#delete }
+    const own = { ...this.of(this.#parts.selfName), set: this.#set, delete: this.#delete }
+    return this.#parts.effects.followMethods('own keys', own, 'set', 'delete')
   }
 
   readonly of = (node: string): KeysOf => {

@@ -6,6 +6,7 @@ import type { Logger } from '../api/node-api.ts'
 import type { Codec, CustomOptions, MapOptions, SharedValues } from '../api/shared-api.ts'
 import type { Written } from '../api/shared-kinds-api.ts'
 import { checkFunction, checkMapName, checkStateOptions, isObject } from '../base/arguments.ts'
+import type { EffectCalls } from '../base/async/effect-calls.ts'
 import { checkedCodec, codecOf, codecs, isBuiltInCodec } from '../base/codecs.ts'
 import { exactJson } from '../base/json.ts'
 import { checkNames } from '../base/option-names.ts'
@@ -31,6 +32,7 @@ import { Watchers, type WatchersParts } from './watchers.ts'
 export interface SharedStateParts extends Pick<StateAsker, 'write' | 'tell'>, WatchersParts {
   readonly reads: StateReads
   readonly unixMs: () => Millis
+  readonly effects: EffectCalls
   readonly logger: Logger
   /** Checks the application's merge functions with the values that they meet. */
   readonly isDevelopment: boolean
@@ -63,13 +65,15 @@ export class SharedState implements SharedValues {
     this.readers.add(name, options.schema ?? codecOf(options.codec).decode, codec.decode)
     const { unixMs } = this.#parts
     const isBuiltIn = isBuiltInCodec(codecOf(options.codec))
-    return sharedMap({ isBuiltIn, ttlMs, unixMs, ...this.#coded('map', name, codec) }, name)
+    const map = sharedMap({ isBuiltIn, ttlMs, unixMs, ...this.#coded('map', name, codec) }, name)
+    return this.#parts.effects.followMethods(name, map, 'set', 'delete', 'update')
   }
 
   readonly multi = <T>(name: string, options: Pick<MapOptions<T>, 'codec'> = {}) => {
     checkMapName(name)
     checkNames('multi', options)
-    return sharedMulti<T>(this.#coded('multi', name, this.#checked(options.codec)), name)
+    const multi = sharedMulti<T>(this.#coded('multi', name, this.#checked(options.codec)), name)
+    return this.#parts.effects.followMethods(name, multi, 'set', 'delete')
   }
 
   readonly custom = <T>(name: string, options: CustomOptions<T>) => {
@@ -82,7 +86,11 @@ export class SharedState implements SharedValues {
       rules.checkValue(bytes)
       rules.tryOn(present === undefined ? [bytes] : [bytes, present])
     }
-    return sharedCustom<T>({ ...coded, check }, name)
+    return this.#parts.effects.followMethods(
+      name,
+      sharedCustom<T>({ ...coded, check }, name),
+      'merge',
+    )
   }
 
   /**
@@ -110,27 +118,35 @@ export class SharedState implements SharedValues {
 
   readonly set = (name: string) => {
     checkMapName(name)
-    return sharedSet(this.#shared, name)
+    return this.#parts.effects.followMethods(name, sharedSet(this.#shared, name), 'add', 'remove')
   }
 
   readonly counter = (name: string) => {
     checkMapName(name)
-    return sharedCounter(this.#shared, name)
+    return this.#parts.effects.followMethods(name, sharedCounter(this.#shared, name), 'add')
   }
 
   readonly flag = (name: string) => {
     checkMapName(name)
-    return sharedFlag(this.#shared, name)
+    return this.#parts.effects.followMethods(name, sharedFlag(this.#shared, name), 'raise')
   }
 
   readonly max = (name: string) => {
     checkMapName(name)
-    return sharedExtreme(this.#shared, 'max', name)
+    return this.#parts.effects.followMethods(
+      name,
+      sharedExtreme(this.#shared, 'max', name),
+      'offer',
+    )
   }
 
   readonly min = (name: string) => {
     checkMapName(name)
-    return sharedExtreme(this.#shared, 'min', name)
+    return this.#parts.effects.followMethods(
+      name,
+      sharedExtreme(this.#shared, 'min', name),
+      'offer',
+    )
   }
 
   /** Passes the changes that the core reports to the watches. */

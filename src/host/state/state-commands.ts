@@ -1,19 +1,26 @@
-// The commands about state for the core: writes, which may wait for other members and for the disk,
+// The commands about state for the core: writes, which wait for other members and for the disk,
 // and catching up with other members before a read.
 
-import { type Command, HearsayError } from '../../core/index.ts'
+import {
+  type Command,
+  type Config,
+  HearsayError,
+  type Outcome,
+  type Quorum,
+} from '../../core/index.ts'
 import type { Synced, SyncOptions } from '../api/shared-api.ts'
 import type { WriteOptions, Written } from '../api/shared-kinds-api.ts'
 import type { Waiting } from '../api/waiting-api.ts'
 import { checkCount, checkWaiting } from '../base/arguments.ts'
-import type { Commands } from '../base/async/commands.ts'
+import { type Commands, errorFor } from '../base/async/commands.ts'
+import { type EffectCalls, livingWaitMs } from '../base/async/effect-calls.ts'
 import { isTimeout } from '../base/async/waiting.ts'
 import { type CallLimits, CallTable } from '../base/call-table.ts'
 import type { Clock } from '../base/clock.ts'
 import { namedError } from '../base/named-error.ts'
 import { checkNames } from '../base/option-names.ts'
 import { show } from '../base/texts.ts'
-import { codeOf } from '../base/thrown.ts'
+import { codeOf, messageOf } from '../base/thrown.ts'
 import type { Faults } from '../reports/faults/faults.ts'
 
 /** A command that writes. Its quorum comes from the options. */
@@ -34,6 +41,8 @@ export interface StateCommandsParts {
   readonly faults: Faults
   readonly limits: CallLimits
   readonly commands: Commands
+  readonly config: Config
+  readonly effects: EffectCalls
   readonly clock: Clock
   /** Until a node has joined, it does not know the cluster size: alone it would be a majority. */
   readonly isJoining: () => boolean
@@ -44,8 +53,10 @@ export interface StateCommandsParts {
   readonly peerNames: () => readonly string[]
 }
 
-/** The default time to wait for members. */
+/** The default time to wait for a number of members. */
 const WAIT_MS = 5000
+/** The core names so many members that lack a write. */
+const NAMED_MAX = 5
 /** Each deployment rejects some writes with these. */
 const ENDS: readonly unknown[] = ['HEARSAY_LEFT', 'HEARSAY_CLOSED']
 const REMOVE_HINT =
@@ -55,33 +66,69 @@ export class StateCommands implements StateAsker {
   readonly #parts: StateCommandsParts
   readonly #plainWrites: CallTable
   readonly #awaitedWrites: CallTable
+  /** A write has gone to the core since that last learned of a caller that waits. */
+  #isUnsent = false
 
   constructor(parts: StateCommandsParts) {
     this.#parts = parts
     this.#plainWrites = new CallTable(parts.limits, 'write')
     this.#awaitedWrites = new CallTable(parts.limits, 'write with acks')
+    parts.effects.awaited.on(this.#hurry)
   }
 
-  readonly write = async (command: StateWrite, options: WriteOptions): Promise<Written> => {
-    const { acks, timeoutMs = WAIT_MS } = options
-    let written = { acked: 1, needed: 1 }
-    const calls = acks === undefined ? this.#plainWrites : this.#awaitedWrites
+  readonly write = (command: StateWrite, options: WriteOptions): Promise<Written> => {
+    const { commands, config, effects } = this.#parts
+    const needed = options.acks ?? 'second'
+    const isForLiving = needed === 'second' || needed === 'all'
+    const timeoutMs = options.timeoutMs ?? (isForLiving ? livingWaitMs(config) : WAIT_MS)
+    const calls = needed === 1 ? this.#plainWrites : this.#awaitedWrites
     calls.enter()
-    try {
-      if (acks === undefined) await this.#parts.commands.ask(command, 'ok')
-      else written = await this.#acknowledged(command, acks, timeoutMs)
-    } catch (error) {
-      calls.leave()
-      if (!ENDS.includes(codeOf(error))) this.#count('writes', command)
-      throw namedError(error, ...callOf(command))
-    }
-    if (written.acked < written.needed) this.#count('acks', command)
+    const acks: Quorum | undefined = needed === 1 ? undefined : { needed, timeoutMs }
+    const isEarly = acks !== undefined && needed !== 'second' && this.#parts.isJoining()
+    const outcome = isEarly
+      ? this.#writtenEarly(command, acks)
+      : commands.outcome({ acks, ...command })
+    this.#isUnsent = acks !== undefined || this.#isUnsent
+    if (effects.isAwaited) this.#hurry()
+    return outcome.then(
+      (ended) => this.#ended(calls, command, ended, timeoutMs),
+      (error) => this.#fail(calls, command, error),
+    )
+  }
+
+  readonly #hurry = (): void => {
+    if (!this.#isUnsent) return
+    this.#isUnsent = false
+    this.tell({ kind: 'state-hurry', isInTurn: this.#parts.effects.isInTurn })
+  }
+
+  #ended(calls: CallTable, command: StateWrite, outcome: Outcome, timeoutMs: number) {
+    if (outcome.kind === 'ok') return this.#stored(calls, { acked: 1, needed: 1 })
+    if (outcome.kind !== 'acknowledged')
+      return this.#fail(calls, command, errorFor(outcome, command))
+    const { acked, needed, lacking = [] } = outcome
+    if (acked >= needed) return this.#stored(calls, { acked, needed })
+    const why =
+      lacking.length >= Math.min(needed - acked, NAMED_MAX)
+        ? `check ${lacking.join(', ')} with hearsay why`
+        : 'too few members are alive'
+    const held = `${acked} of ${needed} members hold it after ${Math.round(timeoutMs)} ms`
+    return this.#fail(calls, command, unconfirmed(`${held}, and it goes on spreading; ${why}`))
+  }
+
+  async #stored(calls: CallTable, written: Written): Promise<Written> {
     try {
       await this.#parts.settled()
+      return written
     } finally {
       calls.leave()
     }
-    return written
+  }
+
+  #fail(calls: CallTable, command: StateWrite, error: unknown): never {
+    calls.leave()
+    if (!ENDS.includes(codeOf(error))) this.#count(isTimeout(error) ? 'acks' : 'writes', command)
+    throw namedError(error, ...callOf(command))
   }
 
   #count(fault: 'writes' | 'acks', write: StateWrite): void {
@@ -129,40 +176,22 @@ export class StateCommands implements StateAsker {
 
   readonly tell = (command: Command): void => this.#parts.commands.tell(command)
 
-  async #acknowledged(
-    command: StateWrite,
-    acks: NonNullable<WriteOptions['acks']>,
-    timeoutMs: number,
-  ): Promise<Written> {
-    if (typeof acks === 'string' && this.#parts.isJoining())
-      return await this.#writtenEarly(command, acks, timeoutMs)
-    const asking = { acks: { needed: acks, timeoutMs }, ...command }
-    const { acked, needed } = await this.#parts.commands.ask(asking, 'acknowledged')
-    return { acked, needed }
-  }
-
   /** Writes at once, to keep the order of writes, and waits for the members after the join. */
-  async #writtenEarly(
-    command: StateWrite,
-    quorum: 'majority' | 'all',
-    timeoutMs: number,
-  ): Promise<Written> {
+  async #writtenEarly(command: StateWrite, { needed, timeoutMs }: Quorum): Promise<Outcome> {
     const { commands } = this.#parts
-    await commands.ask({ ...command, acks: { needed: 1, timeoutMs } }, 'acknowledged')
-    try {
-      const acks = { needed: quorum, timeoutMs: await this.#join(timeoutMs) } as const
-      const keys = command.kind === 'state-put' ? 'shared' : 'own'
-      const { acked, needed } = await commands.ask(
-        { kind: 'state-wait', keys, acks },
-        'acknowledged',
-      )
-      return { acked, needed }
-    } catch (error) {
+    const written = await commands.outcome({ acks: { needed: 1, timeoutMs }, ...command })
+    if (written.kind !== 'acknowledged') return written
+    const leftMs = await this.#join(timeoutMs).catch((error) => {
       if (!isTimeout(error)) throw error
-      // The seeds stand for at least one other member.
-      return { acked: 1, needed: 2 }
-    }
+      throw unconfirmed(`only this node holds it; ${messageOf(error).replace(/^sync: /, '')}`)
+    })
+    const keys = command.kind === 'state-put' ? 'shared' : 'own'
+    return await commands.outcome({ kind: 'state-wait', keys, acks: { needed, timeoutMs: leftMs } })
   }
+}
+
+function unconfirmed(text: string): HearsayError {
+  return new HearsayError('HEARSAY_TIMEOUT', text, { reason: 'unconfirmed' })
 }
 
 function callOf(write: StateWrite): [call: string, name: string] {

@@ -1,14 +1,14 @@
 // Notices calls that wait while nobody lets virtual time pass. For `ready` of a node that the cluster
 // began with, it lets the time pass itself, since applications begin with that call. So it does for
-// a `broadcast` behind a `subscribe` and for `extend`, which otherwise need no time, and for a `publish`
-// that only waits for the next iteration of its event loop. For any other call it prints one hint.
+// an awaited write or `broadcast`, for `extend`, and for a `publish` that only waits for the next iteration of
+// its event loop. For any other call it prints one hint.
 //
 // Invariant: a test that calls `run`, `until` or `complete` in the same turn as its call sees no
 // difference. The test gets a copy of the call's promise. Only the original gets a handler here, so a
 // rejection that the test ignores stays unhandled.
 
 import type { Millis } from '../../core/index.ts'
-import { isObject, loggerOf, type Node, realClock } from '../../host/index.ts'
+import { EffectPromise, isObject, loggerOf, type Node, realClock } from '../../host/index.ts'
 import { realTurn } from './real-turn.ts'
 import type { VirtualTime } from './virtual-time.ts'
 
@@ -16,7 +16,9 @@ import type { VirtualTime } from './virtual-time.ts'
 const HINT_AFTER_MS = 1000
 /** The most virtual time that passes for a call of `ready`. */
 const READY_MS = 3000
-/** The same for other calls. `broadcast` gets more than its wait for subscriptions, and `extend` the default lease. */
+/** The same for writes and broadcasts, which end by their own limits before that. */
+const EFFECT_MS = 600_000
+/** The same for other calls. `extend` gets the default lease. */
 const MS_BY_CALL: Readonly<Record<string, Millis>> = {
   'lock.extend': 30_000,
   'node.broadcast': 200,
@@ -97,6 +99,7 @@ export class WaitingCalls {
       if (name === 'node.acquire' && result instanceof Promise)
         result = result.then((lock) => calls.#wrap(lock, 'lock'))
       if (opens && isObject(result)) return calls.#wrap(result, `${name}(…)`)
+      if (result instanceof EffectPromise) return calls.#whenAwaited(name, result)
       if (!(result instanceof Promise)) return result
       if (!calls.#time.isRunning) {
         const drivesUntilMs = calls.#time.nowMs + (mayDrive?.(given) ? READY_MS : usualMs)
@@ -105,6 +108,17 @@ export class WaitingCalls {
       }
       return calls.#copyByPromise.get(result) ?? result
     }
+  }
+
+  /** No time passes for a call that the test leaves alone. */
+  #whenAwaited(name: string, promise: EffectPromise<unknown>): Promise<unknown> {
+    const { onAwait } = promise
+    promise.onAwait = () => {
+      onAwait?.()
+      if (this.#time.isRunning) return
+      this.#note({ name, promise, drivesUntilMs: this.#time.nowMs + EFFECT_MS })
+    }
+    return promise
   }
 
   #note(call: Call): void {

@@ -48,6 +48,8 @@ export class ApiError extends Error {
 }
 
 const ANSWER_MS = 5000
+/** The agent waits up to 30 s for a second member to hold a write or an event. */
+export const EFFECT_MS = 30_000 + ANSWER_MS
 
 interface Sent {
   readonly json?: object
@@ -90,7 +92,9 @@ export const remove = (name: string): Promise<unknown> =>
 /** Sends an event that no application receives; returns its id. */
 export async function sendTestRumor(): Promise<string> {
   const json = { name: 'hearsay:trace' }
-  return (await request<{ readonly id: string }>('POST', 'v1/events', { json })).id
+  return (
+    await request<{ readonly id: string }>('POST', 'v1/events', { json, timeoutMs: EFFECT_MS })
+  ).id
 }
 export const coverage = (id: string): Promise<Coverage> =>
   get(`v1/events/${encodeURIComponent(id)}/coverage`)

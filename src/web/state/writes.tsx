@@ -2,7 +2,7 @@
 // refuses it if the key has another one. The user then sees that value, and decides.
 
 import { spanText } from '../case/case-summary.ts'
-import { ApiError, get, request } from '../dashboard/api.ts'
+import { ApiError, EFFECT_MS, get, request } from '../dashboard/api.ts'
 import { confirm } from '../dashboard/question.tsx'
 import { withToken } from '../dashboard/token.tsx'
 import { pathOf, type SharedKeyJson } from './api.ts'
@@ -58,7 +58,9 @@ const UNCHECKED =
 /** Returns the code of a refusal that the user can overrule; throws all others. */
 async function write(method: string, { map, key }: SharedKeyJson, query: Query, text?: string) {
   try {
-    await withToken(() => request(method, pathOf(['maps', map, key], query), { text }))
+    await withToken(() =>
+      request(method, pathOf(['maps', map, key], query), { text, timeoutMs: EFFECT_MS }),
+    )
     return undefined
   } catch (error) {
     if (error instanceof ApiError && ['changed', 'unchecked'].includes(error.code))

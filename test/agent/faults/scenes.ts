@@ -180,6 +180,10 @@ export const SCENES: Readonly<Record<Fault, Scene>> = {
     finding: /on n3 \(carts/,
     begin: ({ n3 }) => ({ step: (at) => n3.state.map('carts').set('ann', at, { acks: 4 }) }),
   },
+  unawaited: {
+    finding: /on n3 \(carts/,
+    begin: ({ n3 }) => ({ step: (at) => void n3.state.map('carts').set('ann', at, { acks: 4 }) }),
+  },
   unreadable: {
     finding: /on n3 \(carts/,
     async begin({ cluster, n2, n3 }) {

@@ -10,6 +10,7 @@ import type {
 } from '../../../src/core/index.ts'
 import type { KeyComparison } from '../../../src/host/api/shared-api.ts'
 import type { NodeState } from '../../../src/host/api/state-api.ts'
+import { EffectCalls } from '../../../src/host/base/async/effect-calls.ts'
 import { realClock } from '../../../src/host/base/clock.ts'
 import { MESSAGE_LIMITS } from '../../../src/host/network/links/limits.ts'
 import { Faults } from '../../../src/host/reports/faults/faults.ts'
@@ -72,8 +73,10 @@ export class FakeState {
         return { ...noState.stats(), ...size, ...this.figures, laggards, waitingFor, gone }
       },
     }
+    const faults = new Faults(realClock(), () => ({}))
     const keys = new StateOfNode({
-      faults: new Faults(realClock(), () => ({})),
+      faults,
+      effects: new EffectCalls({ faults, clock: realClock(), logger: guardedLogger(undefined) }),
       mayBeSought: () => false,
       joinedMs: () => 0,
       catchUp: async () => true,
@@ -85,7 +88,8 @@ export class FakeState {
       write: async (command, { acks = 1 }) => {
         this.perform(selfName, command)
         const needed = typeof acks === 'string' ? HOLDERS : acks
-        return { acked: Math.min(needed, HOLDERS), needed }
+        if (needed <= HOLDERS) return { acked: needed, needed }
+        throw new HearsayError('HEARSAY_TIMEOUT', `${HOLDERS} of ${needed} members hold it`)
       },
       tell: () => {},
       request: () => Promise.reject(new Error('a fake state has no other members')),

@@ -119,7 +119,7 @@ all writes below \`/v1/state\` with ${listOf(writeErrors)}.
 | 503 | \`HEARSAY_LEFT\`, \`HEARSAY_CLOSED\`, \`HEARSAY_QUEUE_FULL\`, \`HEARSAY_CLOCK_AHEAD\`, \`HEARSAY_DISK_FAILED\`, \`not-ready\` |
 | 504 | \`HEARSAY_TIMEOUT\` |
 
-A write whose \`acks\` do not arrive in time is no error: it answers 200, with \`acked\` below \`needed\`.
+A write is answered when a second member holds it, if there is one. If its \`acks\` do not arrive in time, the answer is 504, and the write still spreads.
 
 **Event streams** are server-sent events. Each has an \`id\`, its kind as \`event\`, and as \`data\` one JSON object with
 \`apiVersion\`, \`kind\`, \`at\`, \`seenBy\` and further fields. To resume, send the last id as \`Last-Event-ID\`. The agent

@@ -47,8 +47,8 @@ test('a leave reports the writes that no member has confirmed, but no leases', a
   await using cluster = await simCluster({ nodes: 3, options: { logger: false } })
   const [writer, onUnfinished] = [cluster.node('n1'), vi.fn()]
   cluster.partition(['n1'])
-  await writer.state.map('m').set('k', 1)
-  await writer.state.map('m').set('lease', 1, { lease: true })
+  await writer.state.map('m').set('k', 1, { acks: 1 })
+  await writer.state.map('m').set('lease', 1, { lease: true, acks: 1 })
   await cluster.complete(writer.leave({ onUnfinished }))
   expect(onUnfinished).toHaveBeenCalledWith(expect.objectContaining({ writes: 1 }))
 })

@@ -186,7 +186,7 @@ describe('a map', () => {
     expect(texts.get('k')).toBe('no {json}')
     await numbers.set('k', 1)
     expect([await numbers.update('k', (value = 0) => value + 1), numbers.get('k')]).toMatchObject([
-      { acked: 1 },
+      { acked: 2 },
       2,
     ])
   })
@@ -327,9 +327,7 @@ test.each([
   cluster.partition(['n1', 'n2'])
   await write(one)
   await cluster.run(500)
-  const written = write(two, 'majority')
-  await cluster.run(10_000)
-  expect(await written).toEqual({ acked: 2, needed: 3 })
+  await expect(write(two, 'majority')).rejects.toThrow('2 of 3 members hold it')
   cluster.heal()
   await cluster.run(60_000)
   const again = write(two, 'majority')

@@ -54,7 +54,7 @@ describe('a write that waits', () => {
     await using cluster = await simCluster({ nodes: 5, seed: 63 })
     cluster.partition(['n1', 'n2'], { healMs: 30_000 })
     const write = map(cluster, 'n1').set('k', 1, { acks: 'majority', timeoutMs: 3000 })
-    expect(await settled(cluster, write)).toEqual({ acked: 2, needed: 3 })
+    await expect(write).rejects.toThrow('2 of 3 members hold it after 3000 ms')
     expect(held(cluster)).toEqual(['n1', 'n2'])
     await cluster.run(60_000)
     expect(held(cluster)).toHaveLength(5)
@@ -76,8 +76,8 @@ describe('a write that waits', () => {
     const writes = ['n1', 'n3'].map((name) =>
       map(cluster, name).set('k', 1, { acks: 'majority', timeoutMs: 2000 }),
     )
-    const results = await settled(cluster, Promise.all(writes))
-    expect(results).toEqual(Array(2).fill({ acked: 2, needed: 3 }))
+    const results = await Promise.all(writes.map((write) => write.catch(String)))
+    expect(results).toEqual(Array(2).fill(expect.stringMatching(/2 of 3 .* too few members/)))
   })
 
   test('ends with the node', async () => {
@@ -179,8 +179,7 @@ async function play(
     if (random.chance(0.2)) cluster.freeze(any(), 1500)
     await cluster.run(10)
     const write = map(cluster, any()).set('k', i, { acks: 'majority', timeoutMs: 1500 })
-    const { acked, needed } = await settled(cluster, write)
-    if (acked >= needed) confirmed = i
+    if (await settled(cluster, write).catch(() => false)) confirmed = i
     const reader = any()
     const sync = cluster.node(reader).state.sync({ timeoutMs: 1500 })
     const isSynced = await settled(cluster, sync).then(
@@ -331,7 +330,7 @@ describe('a node that is still joining', () => {
     await using cluster = await simCluster({ nodes: 3, seed: 83 })
     const { state } = cluster.start('n4')
     cluster.partition(['n4'])
-    expect(await settled(cluster, state.own.set('k', 'v', MOST))).toEqual({ acked: 1, needed: 2 })
+    await expect(state.own.set('k', 'v', MOST)).rejects.toThrow('only this node holds it')
     await expect(settled(cluster, state.sync())).rejects.toMatchObject({
       code: 'HEARSAY_TIMEOUT',
       message: expect.stringMatching(/^sync: joining the cluster: not within 5000 ms/),
@@ -359,17 +358,12 @@ describe("a write with acks: 'all'", () => {
     expect(seen).toEqual([{ acked: 6, needed: 6 }, cluster.names])
   })
 
-  test('names a silent member in the log, and stops waiting once it has failed', async () => {
-    const logger = { debug() {}, info() {}, warn: vi.fn(), error() {} }
-    await using cluster = await simCluster({ nodes: 3, options: { logger } })
+  test('names a silent member in its error, and stops waiting once it has failed', async () => {
+    await using cluster = await simCluster({ nodes: 3 })
     cluster.crash('n3')
     const set = (timeoutMs: number) =>
       cluster.complete(map(cluster, 'n1').set('k', 1, { acks: 'all', timeoutMs }))
-    expect(await set(500)).toEqual({ acked: 2, needed: 3 })
-    expect(logger.warn).toHaveBeenCalledWith(
-      { members: 'n3' },
-      expect.stringContaining('timed out'),
-    )
+    await expect(set(500)).rejects.toThrow(/2 of 3 members .* check n3 /)
     expect(await set(600_000)).toEqual({ acked: 2, needed: 2 })
   })
 

@@ -60,7 +60,7 @@ test('a writer logs that it writes more than it can send, and the writes still a
   const logger = { debug() {}, info() {}, warn: vi.fn(), error() {} }
   await using cluster = await simCluster({ nodes: 2, options: { logger } })
   for (let at = 0; at < 1100; at++)
-    await cluster.node('n1').state.map('m').set(`${at}`, 'x'.repeat(700))
+    await cluster.node('n1').state.map('m').set(`${at}`, 'x'.repeat(700), { acks: 1 })
   expect(logger.warn).toHaveBeenCalledWith(
     expect.anything(),
     expect.stringContaining('faster than'),

@@ -25,8 +25,8 @@ scenario('a write that no majority can get ends with its own timeout', ({ start 
   }
   const [early, late] = [write('early', seconds(2)), write('late', seconds(4))]
   cluster.run(seconds(3))
-  expect(early.outcome).toEqual({ kind: 'acknowledged', acked: 1, needed: 2 })
+  expect(early.outcome).toMatchObject({ kind: 'acknowledged', acked: 1, needed: 2 })
   expect(late.outcome).toBeUndefined()
   cluster.run(seconds(2))
-  expect(late.outcome).toEqual({ kind: 'acknowledged', acked: 1, needed: 2 })
+  expect(late.outcome).toMatchObject({ kind: 'acknowledged', acked: 1, needed: 2 })
 })

@@ -145,6 +145,13 @@ const counted = {
     alerts: [LASTING],
     page: 'troubleshooting/values.md',
   },
+  unawaited: {
+    says: 'a write or broadcast that no caller awaited has failed',
+    fix: 'the log of that member has the error; await the call to handle it',
+    metrics: [],
+    alerts: [LASTING],
+    page: 'troubleshooting/values.md',
+  },
   unreadable: {
     says: 'a schema or codec could not read a shared value',
     fix: 'give all members compatible schemas; the log of that member has the error',

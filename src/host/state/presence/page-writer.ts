@@ -58,7 +58,7 @@ export class PageWriter {
 
   async #write(page: Page): Promise<void> {
     try {
-      await this.#parts.map.set(page.key, textOf(page), { lease: true })
+      await this.#parts.map.set(page.key, textOf(page), { lease: true, acks: 1 })
     } catch (error) {
       // The page is shared, and no later run needs it.
       if (codeOf(error) !== 'HEARSAY_DISK_FAILED') throw error
