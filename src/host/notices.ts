@@ -20,8 +20,9 @@ export function passNotice(to: Assembly, notice: Notice): void {
       return to.readiness.obstacleChanged(notice.obstacle)
     case 'event':
       to.coordination.hear(notice)
-      return to.broadcasting.hear(notice)
+      return afterWrites(to, notice, () => to.broadcasting.hear(notice))
     case 'topic-event':
+      return afterWrites(to, notice, () => to.messenger.topics.hear(notice))
     case 'topic-events-missed':
       return to.messenger.topics.hear(notice)
     case 'events-missed':
@@ -56,6 +57,15 @@ export function passNotice(to: Assembly, notice: Notice): void {
       // Only the checkers of the simulator ask for these.
       break
   }
+}
+
+function afterWrites(
+  { messenger }: Assembly,
+  { author, from, marks }: Extract<Notice, { kind: 'event' | 'topic-event' }>,
+  pass: () => void,
+): void {
+  if (author === undefined) pass()
+  else messenger.writes.passEvent(author, { marks, from, pass })
 }
 
 function emitMemberEvents({ hub, reader }: Assembly, notice: MemberChange): void {

@@ -22,7 +22,7 @@ import type { LeafCommand } from './leaf-commands.ts'
 import type { Receipt, ViewAnswer } from './member-answers.ts'
 import type { Change, MemberView, Status } from './member-view.ts'
 import type { MetaCommand } from './meta-commands.ts'
-import type { SharedChange, StateReads } from './state-io.ts'
+import type { MarkScope, SharedChange, StateReads, WriteMark } from './state-io.ts'
 
 export type * from './key-io.ts'
 export type * from './member-answers.ts'
@@ -210,6 +210,15 @@ export type Command =
     }
   /** Compares state with other members until we hold all that they held. Outcome `synced`, also after a timeout. */
   | { readonly kind: 'state-sync'; readonly peers: SyncPeers; readonly timeoutMs: Millis }
+  /** Waits for the writes of a mark that `from` has brought; outcome `ok`, `timeout`, or `full` if they are refused here. */
+  | {
+      readonly kind: 'state-await'
+      readonly mark: WriteMark
+      readonly from: string
+      readonly timeoutMs: Millis
+    }
+  /** Sends these writes now; outcome `ok`. */
+  | { readonly kind: 'state-flush'; readonly scope: MarkScope }
   /** Waits until members hold all earlier writes of own or of shared keys; outcome `acknowledged`. */
   | { readonly kind: 'state-wait'; readonly keys: 'own' | 'shared'; readonly acks: Quorum }
   /** A caller waits for the unsent writes. With `isInTurn`, it made them as soon as its last call had ended. Outcome `ok`. */
@@ -376,6 +385,8 @@ export type Notice =
       readonly from: string
       /** Its author; undefined if a Serf agent did not name it. */
       readonly author?: string | undefined
+      /** The encoded write marks of its author. */
+      readonly marks?: Uint8Array | undefined
     }
   | KeyNotice
   /** Events of a member that no other member holds any more. */
@@ -385,6 +396,7 @@ export type Notice =
   /** An event with messages of topics. Those of one author come in their order, some long after `sentMs`. */
   | {
       readonly kind: 'topic-event'
+      readonly marks?: Uint8Array | undefined
       readonly author: string
       readonly from: string
       readonly payload: Uint8Array

@@ -10,8 +10,9 @@ import type { EventFeed } from './log/event-feed.ts'
 export function releaseInOrder(parts: EventParts, feed: EventFeed): void {
   const { events, lostBeforeMs } = feed.release(parts.now)
   if (lostBeforeMs !== undefined) reportLoss(parts, lostBeforeMs)
-  for (const { from, payload, heardMs } of events)
-    notify(parts, { kind: 'topic-event', author: feed.author, from, payload, sentMs: heardMs })
+  const { author } = feed
+  for (const { from, payload, marks, heardMs } of events)
+    notify(parts, { kind: 'topic-event', author, from, payload, marks, sentMs: heardMs })
 }
 
 export function reportLoss(parts: EventParts, beforeMs: Millis): void {

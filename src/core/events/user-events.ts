@@ -6,11 +6,12 @@
 
 import { utf8Length } from '../base/text.ts'
 import type { Outcome } from '../contract/io.ts'
-import { drop, notify, wallMs } from '../kernel/port/parts.ts'
+import { drop, factOf, notify, wallMs } from '../kernel/port/parts.ts'
 import { queueUserRumor } from '../kernel/port/rumors.ts'
 import { OWN_WAITING_MAX } from '../kernel/tables/own-broadcasts.ts'
 import { crc32 } from '../wire/crc32.ts'
 import { encodeSerfMessage, type SerfEvent } from '../wire/serf-messages.ts'
+import { encodeMarks } from '../wire/write-marks.ts'
 import { scheduleDigest } from './event-digests.ts'
 import type { EventParts } from './event-parts.ts'
 import { eventBytesMax, queueForTree, takesTree } from './event-tree.ts'
@@ -31,7 +32,9 @@ export function sendOwnEvent(
 ): Outcome {
   const { events, config, random, now } = parts
   const origin = events.nextOrigin(config.name, given.name, random, now)
-  const event: SerfEvent = { kind: 'event', ltime: events.nextTime, ...given, origin }
+  const written = factOf(parts, 'writeMarks') ?? []
+  const marks = written.length > 0 ? encodeMarks(written) : undefined
+  const event: SerfEvent = { kind: 'event', ltime: events.nextTime, ...given, origin, marks }
   const bytes = encodeSerfMessage(event)
   const excess = excessOf(parts, event, bytes)
   if (excess !== undefined) return excess
@@ -83,7 +86,7 @@ export function takeEvent(
 }
 
 function deliver(parts: EventParts, event: SerfEvent, from: string): void {
-  const { ltime, name, payload, coalesce, origin } = event
+  const { ltime, name, payload, coalesce, origin, marks } = event
   parts.events.batcher.noteDelivery(parts.now)
   if (name === TOPIC_EVENT) {
     const feed = origin && parts.events.feeds.find(origin)
@@ -92,7 +95,7 @@ function deliver(parts: EventParts, event: SerfEvent, from: string): void {
   }
   parts.counters.add('events_delivered_total')
   const author = origin?.author
-  notify(parts, { kind: 'event', event: { ltime, name }, payload, coalesce, from, author })
+  notify(parts, { kind: 'event', event: { ltime, name }, payload, coalesce, from, author, marks })
 }
 
 function passOn(

@@ -18,6 +18,7 @@ import {
 } from './counted-members.ts'
 import { beatTick, receiveBeats } from './heartbeats.ts'
 import { leaseTick, receiveLeases, reportLeasesTo, reportNewAges } from './lease-reports.ts'
+import { fetchMarked } from './marks.ts'
 import { collectTombstones, expireKeys } from './own-keys.ts'
 import { isSharing } from './partners.ts'
 import { retryPulls } from './pulls.ts'
@@ -61,6 +62,7 @@ export const stateTimers: Readonly<Record<StateTask, (parts: PullParts<Uses>) =>
   collect: collectTombstones,
   quorum: quorumTick,
   'catch-up': catchUpTick,
+  marks: fetchMarked,
   pull: retryPulls,
   forget(parts) {
     updateCounted(parts)

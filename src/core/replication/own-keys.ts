@@ -17,7 +17,7 @@ import {
 import { refusedProblem } from './clock-ahead.ts'
 import { updateCounted } from './counted-members.ts'
 import { openOwned } from './generations.ts'
-import { COLLECT_EVERY_MS, deleteEntry, writeEntry } from './own-writes.ts'
+import { COLLECT_EVERY_MS, deleteEntry, markIfResolved, writeEntry } from './own-writes.ts'
 import { isSharing, partnerNames } from './partners.ts'
 import { finishWrite, refuseWrite } from './quorum.ts'
 import { endSlots, react } from './reactions.ts'
@@ -48,6 +48,7 @@ export function setOwn(
     what = writeEntry(parts, owned, write)
   }
   if (what !== undefined) return refuseWrite(parts, id, { kind: 'no-room', what })
+  markIfResolved(owned, acks)
   finishWrite(parts, id, owned, acks)
 }
 
@@ -64,6 +65,7 @@ export function deleteOwn(
     deleteEntry(parts, owned, key)
     if (owned.feed.replica.tombstones >= DELETED_KEYS_MAX) collectTombstones(parts, [])
   }
+  markIfResolved(owned, acks)
   finishWrite(parts, id, owned, acks)
 }
 

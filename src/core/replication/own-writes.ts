@@ -3,6 +3,7 @@
 
 import { ENTRY_OVERHEAD_BYTES } from '../base/limits.ts'
 import { utf8Length } from '../base/text.ts'
+import type { Quorum } from '../contract/io.ts'
 import { log } from '../kernel/port/parts.ts'
 import type { OwnFeed, Write } from '../state/own-feed.ts'
 import type { RoomFor, Shortage } from '../state/room.ts'
@@ -49,6 +50,11 @@ export function deleteEntry(parts: LocalParts<Uses>, owned: OwnFeed, key: string
   const change = store.write(owned.feed, () => owned.delete(key, parts.now))
   reactToWrite(parts, owned, change, false)
   expectTask(parts, 'collect', parts.now + COLLECT_EVERY_MS)
+}
+
+/** A write that waits for no other member resolves before it is sent. */
+export function markIfResolved(owned: OwnFeed | undefined, acks: Quorum | undefined): void {
+  if (acks === undefined || acks.needed === 1) owned?.mark()
 }
 
 /**

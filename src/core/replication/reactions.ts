@@ -98,6 +98,7 @@ export function reactToWrite(
   }
   expectSync(parts)
   owned.pace.schedule(parts.members.size - 1, now)
+  if (owned.pace.dueMs <= now) owned.mark()
   expectSpread(parts, owned)
 }
 

@@ -14,6 +14,7 @@ import { restore, restoreFeeds, writeFeeds } from './disk-records.ts'
 import { generationBegun } from './generations.ts'
 import { handOver } from './handing-over.ts'
 import { receiveState } from './handlers.ts'
+import { awaitMark, flushWrites, ownMarks, settleMarks } from './marks.ts'
 import { deleteOwn, setOwn } from './own-keys.ts'
 import { answerPull } from './pull-answers.ts'
 import { finishWrite, settleQuorums } from './quorum.ts'
@@ -46,12 +47,15 @@ export const stateService = {
       done(parts, id, DONE)
     },
     'state-sync': catchUp,
+    'state-await': awaitMark,
+    'state-flush': flushWrites,
     'state-hand-over'(parts, { timeoutMs }, id) {
       if (parts.state.handover === undefined) handOver(parts, timeoutMs)
       done(parts, id, DONE)
     },
   },
   facts: {
+    writeMarks: (parts) => ownMarks(parts, 'marked'),
     isMajority: ({ state: { counted } }) => counted.living.size >= majorityOf(counted.size),
   },
   observe,
@@ -79,6 +83,7 @@ export const stateService = {
 function observe(parts: StateParts, news: News): void {
   switch (news.kind) {
     case 'step-ended':
+      settleMarks(parts)
       return writeFeeds(parts)
     case 'tick':
       return noteOverload(parts, news.lagMs)

@@ -18,6 +18,7 @@ import { agreementViewOf } from './agreeing.ts'
 import { rejectedBy } from './clock-ahead.ts'
 import { slotViews } from './explaining.ts'
 import { laggardsOf } from './lag.ts'
+import { heldMarks, holdsMark, marksCount, ownMarks } from './marks.ts'
 import { expiryClockMs, type StateFacts } from './state-parts.ts'
 import { tombstonesOf } from './tombstone-gc.ts'
 
@@ -44,6 +45,10 @@ export function readsOf(parts: StateFacts<Uses>): StateReads {
     map: (lattice, map, prefix) => matching(slots.of({ lattice, map }), prefix, sharedItem),
     keys: (lattice, map, prefix) => matching(slots.of({ lattice, map }), prefix, visibleKey),
     seen: (name, generation) => store.seen(name, generation),
+    marks: (scope) => ownMarks(parts, scope),
+    marksCount: (scope) => marksCount(parts, scope),
+    heldMarks: (name) => heldMarks(parts, name),
+    holds: (mark) => holdsMark(parts, mark),
     spaces: () => spacesOf(parts),
     laggards: () => laggardsOf(parts),
     sweep: () => agreementViewOf(parts),

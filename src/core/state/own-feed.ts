@@ -9,6 +9,7 @@ import { type Entry, type KeyChange, wireEntry } from './entry.ts'
 import type { Feed } from './feed-index.ts'
 import { RecentValues } from './recent-values.ts'
 import { type DeltaBody, sizeOf } from './replica.ts'
+import { isPage } from './room.ts'
 import { WritePace } from './write-pace.ts'
 
 export interface Write {
@@ -22,6 +23,8 @@ export class OwnFeed {
   /** By how many milliseconds its writes are too far ahead, by the clocks of other members. */
   readonly aheadBy = new RecentValues<number>()
   readonly pace = new WritePace()
+  /** The last write of the application, and the last one that its messages wait for; 0 if there is none. */
+  readonly versions = { written: 0, marked: 0 }
   readonly #heldByName = new Map<string, number>()
   /** Writes up to this version are in a delta, or too large for one. */
   #sentVersion = 0
@@ -71,7 +74,16 @@ export class OwnFeed {
     const isUnsent = held !== undefined && held.version > this.#sentVersion
     this.#unsentBytes += sizeOf(entry) + (isUnsent ? -held.sizeBytes : ENTRY_OVERHEAD_BYTES)
     this.pace.noteWrite(replica.base + 1, held?.version ?? 0, nowMs)
+    if (!isPage(entry.key)) this.versions.written = replica.base + 1
     return replica.write(entry, nowMs)
+  }
+
+  /**
+   * Lets later messages wait for all writes so far. A write to a busy key does that only once it is sent or has
+   * resolved. Each message would otherwise wait for the pace of that key.
+   */
+  mark(): void {
+    this.versions.marked = this.versions.written
   }
 
   /**
@@ -91,6 +103,7 @@ export class OwnFeed {
   skipDelta(): void {
     this.#sentVersion = this.feed.replica.base
     this.#unsentBytes = 0
+    this.mark()
   }
 
   /** Records the acknowledgement of a member. One of another generation means that it holds nothing. */

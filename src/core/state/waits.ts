@@ -1,6 +1,8 @@
 // Commands that wait for a quorum. Writes wait until enough members hold them, and calls of `sync`
 // until this node has caught up with enough members. replication/quorum.ts finishes both.
 
+import type { WriteMark } from '../wire/write-marks.ts'
+
 /** How far each member has come with numbered things: the writes of a feed, or calls of `sync`. */
 export interface Progress {
   /** Given if only this member counts. */
@@ -55,6 +57,19 @@ export class Waits {
     if (group.waits.length === 0) this.groups.delete(group)
     return late
   }
+}
+
+/** Waits until the writes of a mark are here (replication/marks.ts). */
+export interface MarkWait {
+  /** Its command. */
+  readonly id: number
+  readonly mark: WriteMark
+  /** The member that has brought the mark. */
+  readonly from: string
+  readonly untilMs: number
+  /** When to fetch next, and how often that has happened. */
+  fetchMs: number
+  rounds: number
 }
 
 // ---- calls of `sync` --------------------------------------------------------------------

@@ -46,3 +46,4 @@ export {
 export { type Delta, encodeDelta, type FeedRecord, type StateEntry } from './state-parts.ts'
 export { packStream, type StreamRead, StreamReader } from './stream.ts'
 export { decodeTags, encodeTags } from './tags.ts'
+export { decodeMarks, encodeMarks } from './write-marks.ts'

@@ -82,6 +82,7 @@ const EVENT = struct({ kind: 'event' }, [
   ['Payload', 'payload', bytesOrNil],
   ['CC', 'coalesce', bool],
   ['Origin', 'origin', origin, 'omitempty'],
+  ['Marks', 'marks', optional(bytes), 'omitempty'],
 ])
 
 const QUERY = struct({ kind: 'query' }, [
@@ -125,7 +126,9 @@ export type SerfState = ValueOf<typeof STATE>
 /**
  * A user event; `coalesce` lets receivers merge several events of one name. Serf writes no origin.
  */
-export type SerfEvent = Omit<ValueOf<typeof EVENT>, 'origin'> & {
+export type SerfEvent = Omit<ValueOf<typeof EVENT>, 'origin' | 'marks'> & {
+  /** The write marks of the author (write-marks.ts). */
+  readonly marks?: Uint8Array | undefined
   readonly origin?: EventOrigin | undefined
 }
 /** A query of Serf. `timeout` is in nanoseconds; flag 1 asks for acks, flag 2 forbids re-broadcasting. */

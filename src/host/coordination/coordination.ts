@@ -25,9 +25,11 @@ import { Leases } from './leases/caller/leases.ts'
 import { Claims } from './leases/protocol/claims.ts'
 import { announceReleased, readReleased } from './leases/protocol/released-runs.ts'
 import { Runs } from './leases/protocol/runs.ts'
+import { Traces } from './leases/protocol/traces.ts'
 import { Lifeline, type Remains } from './leases/trustees/lifeline.ts'
 import { candidatesOf, Trustee } from './leases/trustees/trustee.ts'
 import { ClaimRecords } from './leases/voter/claim-records.ts'
+import { UnreportedRuns } from './leases/voter/unreported-runs.ts'
 import { Voter } from './leases/voter/voter.ts'
 import { Locks } from './lock.ts'
 import { Once } from './once.ts'
@@ -266,8 +268,11 @@ function makeLeases(host: TableHost, parts: CoordinationParts): Leases {
   const latestMs = (name: string, run: string) => attendance.latestMs(name, run)
   const claims = new Claims({ budget: tableBudget(parts.limits), hasExited, latestMs })
   const [runs, tokens] = [new Runs(host.processId), new Tokens(host.clock)]
-  const records = new ClaimRecords(host, claims, runs)
+  const { writes } = parts.messenger
+  const traces = new Traces(host.processId, () => ++claims.version)
+  const unreported = new UnreportedRuns({ host, claims, traces })
+  const records = new ClaimRecords({ host, claims, runs, traces, unreported })
   const council = new Council({ ...parts, host, attendance, records, tokens })
-  const voter = new Voter({ host, claims, council, runs, tokens })
-  return new Leases({ ...parts, host, council, runs, tokens, voter, showsExits })
+  const voter = new Voter({ host, claims, council, runs, tokens, traces, unreported, writes })
+  return new Leases({ ...parts, host, council, runs, tokens, traces, voter, writes, showsExits })
 }

@@ -1,7 +1,7 @@
 // Connects links with channels and requests: each received message goes where its envelope says.
 // The end of a session clears all state about its member here.
 
-import { HearsayError, type MemberView, type Millis } from '../../core/index.ts'
+import { HearsayError, type MemberView, type Millis, type StateReads } from '../../core/index.ts'
 import type { NodeMessages, QueryOptions } from '../api/messages-api.ts'
 import type { Logger } from '../api/node-api.ts'
 import type { Unfinished, Waiting } from '../api/waiting-api.ts'
@@ -16,6 +16,7 @@ import { SlowMembers } from '../members/slow-members.ts'
 import type { NodeLimits } from '../network/links/limits.ts'
 import type { LinkUser } from '../network/links/link-parts.ts'
 import type { Links } from '../network/links/links.ts'
+import type { Parcel } from '../network/links/parcel.ts'
 import type { SessionEnd } from '../network/links/session.ts'
 import type { Verdict } from '../network/links/verdict.ts'
 import { Activity, REPORT_REQUEST } from '../reports/activity/activity.ts'
@@ -24,6 +25,7 @@ import type { Faults } from '../reports/faults/faults.ts'
 import { Channels } from './channels/channels.ts'
 import { LargeEvents } from './large-events/large-events.ts'
 import { LargeMessages } from './large-events/large-messages.ts'
+import { EarlierWrites } from './messages/earlier-writes.ts'
 import { decodeEnvelope, encodeEnvelope, KIND } from './messages/envelope.ts'
 import { decodeHeaders, withoutHeaders } from './messages/headers.ts'
 import type { JoinGate } from './messages/join-gate.ts'
@@ -47,6 +49,7 @@ export interface MessengerParts extends Omit<TopicsHost, 'largeEvents'> {
   readonly faults: Faults
   readonly links: Links
   readonly gate: JoinGate
+  readonly reads: StateReads
   readonly limits: NodeLimits
   readonly disk: () => DiskReport | undefined
   readonly members: () => readonly MemberView[]
@@ -69,6 +72,7 @@ export class Messenger implements NodeMessages, LinkUser, Part {
   readonly activity: Activity
   readonly slowMembers: SlowMembers
   readonly sender: Sender
+  readonly writes: EarlierWrites
   readonly requests: Requests
   readonly request: NodeMessages['request']
   readonly onRequest: NodeMessages['onRequest']
@@ -83,6 +87,7 @@ export class Messenger implements NodeMessages, LinkUser, Part {
     this.#parts = parts
     const warnings = new MessageWarnings(parts)
     this.warnings = warnings
+    this.writes = new EarlierWrites(parts)
     this.sender = new Sender({ ...parts, warnings, deliver: this.deliver })
     const sender = this.sender
     const listeners = new Listeners(parts)
@@ -128,6 +133,8 @@ export class Messenger implements NodeMessages, LinkUser, Part {
       case KIND.raw:
         this.#parts.onRaw(envelope.payload.slice(), from)
         return true
+      case KIND.marks:
+        return true
       case KIND.channel:
         return this.#channels.deliver(envelope.name, message)
       case KIND.topic:
@@ -145,6 +152,14 @@ export class Messenger implements NodeMessages, LinkUser, Part {
 
   isUrgent(bytes: Uint8Array, from: string): boolean {
     return this.requests.isUrgent(bytes, from)
+  }
+
+  markMessage(): Parcel | undefined {
+    return this.writes.markMessage()
+  }
+
+  waitAfter(bytes: Uint8Array, from: string): Promise<unknown> | undefined {
+    return bytes[0] === KIND.marks ? this.writes.after(from, bytes.subarray(1)) : undefined
   }
 
   /** Sends bytes for `onMessage`. */

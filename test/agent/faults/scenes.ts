@@ -191,6 +191,23 @@ export const SCENES: Readonly<Record<Fault, Scene>> = {
       return { step: () => n3.state.map('carts', { schema: numbers }).get('ann') }
     },
   },
+  stale: {
+    finding: /did not arrive: .* on n3 \(n2/,
+    async begin({ cluster, n2, n3 }) {
+      await cluster.complete(n3.topic('prices', { receipts: false }).subscribe(ignore))
+      const writes = vi.spyOn(Store.prototype, 'shortageOf')
+      await cluster.complete(n3.state.own.set('first', 1))
+      const store = writes.mock.contexts[0] as Store
+      writes.mockRestore()
+      const spy = vi.spyOn(store, 'admit').mockReturnValue({ kind: 'outdated' })
+      async function step(at: number) {
+        await n2.state.map('prices').set('tea', at, { acks: 1 })
+        await n2.topic('prices', { receipts: false }).publish('changed')
+      }
+      return { step, end: () => spy.mockRestore() }
+    },
+    steps: 8,
+  },
   merge: {
     finding: /on n3 \(scores/,
     begin({ n1, n2, n3 }) {

@@ -9,6 +9,8 @@ export interface HeldEvent {
   readonly ltime: bigint
   readonly name: string
   readonly payload: Uint8Array
+  /** The encoded write marks of its author. */
+  readonly marks?: Uint8Array | undefined
   /** The message that it came in, as Serf writes it; empty if it is not to be passed on. */
   readonly bytes: Uint8Array
   /** The member whose packet brought it first; empty if it is our own. */

@@ -2,6 +2,7 @@
 
 import type { CommandId, Millis } from '../../contract/io.ts'
 import type { Change } from '../../contract/member-view.ts'
+import type { WriteMark } from '../../wire/write-marks.ts'
 import type { Member } from '../swim/member.ts'
 import type { Merge } from '../tables/open-streams.ts'
 import type { BacklogLimits } from '../tables/own-broadcasts.ts'
@@ -45,6 +46,8 @@ export interface Facts {
   readonly backlogLimits: BacklogLimits
   /** Whether most members are on our side of a partition. */
   readonly isMajority: boolean
+  /** The writes that the receivers of our events must see. */
+  readonly writeMarks: readonly WriteMark[]
 }
 
 export interface LeaveStep {

@@ -24,6 +24,7 @@ export class PacedQueue {
   #due: (() => void)[] = []
   #batchesLeft = 0
   #untilMs: Millis | undefined
+  #isPaused = false
 
   constructor(clock: Clock, onIterationEnd?: () => void) {
     this.#clock = clock
@@ -38,6 +39,22 @@ export class PacedQueue {
   /** Makes the call in the next iteration, or in a later one if earlier calls take long. */
   add(call: () => void): void {
     this.#added.push(call)
+    this.#begin()
+  }
+
+  /** Makes no further call until `resume`. */
+  pause(): void {
+    this.#isPaused = true
+  }
+
+  /** `onIterationEnd` follows, also if no call waits. */
+  resume(): void {
+    this.#isPaused = false
+    this.add(() => {})
+  }
+
+  #begin(): void {
+    if (this.#isPaused) return
     if (this.#batchesLeft === 0) this.#countBusy(1)
     if (this.#untilMs === undefined) this.#plan()
   }
@@ -57,14 +74,14 @@ export class PacedQueue {
       this.#untilMs = sliceMs > 0 ? nowMs + sliceMs : Number.NEGATIVE_INFINITY
     }
     for (let left = Math.min(this.#due.length, BATCH_CALLS); left > 0; left--) {
-      if (clock.now() > this.#untilMs) break
+      if (this.#isPaused || clock.now() > this.#untilMs) break
       this.#due.pop()?.()
     }
     if (--this.#batchesLeft > 0) return
     this.#untilMs = undefined
-    this.#slice.end(clock.now(), this.#due.length > 0)
-    if (this.size === 0) this.#countBusy(-1)
-    this.#plan()
+    this.#slice.end(clock.now(), this.#due.length > 0 && !this.#isPaused)
+    if (this.size === 0 || this.#isPaused) this.#countBusy(-1)
+    else this.#plan()
     this.#onIterationEnd?.()
   }
 

@@ -21,6 +21,8 @@ export const KIND = {
   clock: 16,
   /** Not an `error`, which stands for one that the handler threw. */
   overloaded: 17,
+  /** The write marks of the sender, for the messages that follow. */
+  marks: 18,
 } as const
 type Kind = (typeof KIND)[keyof typeof KIND]
 /** The first byte of the headers that may stand before an envelope. */
@@ -62,6 +64,7 @@ const FORM: Readonly<Record<Kind, { readonly numbered: boolean; readonly named: 
   [KIND.overloaded]: { numbered: true, named: false },
   [KIND.topic]: { numbered: false, named: true },
   [KIND.subscriptions]: { numbered: false, named: false },
+  [KIND.marks]: { numbered: false, named: false },
   [KIND.prefetched]: { numbered: false, named: true },
 }
 

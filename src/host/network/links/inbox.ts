@@ -4,6 +4,8 @@
 //
 // An urgent message is always delivered at once. It keeps its number and its place in the queue, and the
 // session keeps its verdict until then, so a new stream does not deliver it again.
+//
+// Behind the write marks of the sender, the queue pauses until those writes are here. Urgent messages go on.
 
 import { BATCH_CALLS, PacedQueue } from '../../base/async/paced-queue.ts'
 import { noteReading } from '../../base/async/slice.ts'
@@ -17,6 +19,7 @@ export interface InboxParts {
   readonly clock: Clock
   readonly deliver: (message: Uint8Array) => Verdict
   readonly isUrgent: (message: Uint8Array) => boolean
+  readonly waitAfter: (message: Uint8Array) => Promise<unknown> | undefined
   readonly onRefusal: (refusal: number) => void
   /** Called after each iteration that has delivered waiting messages. */
   readonly onIterationEnd: () => void
@@ -34,6 +37,7 @@ export class Inbox {
   readonly #parts: InboxParts
   readonly #waiting: PacedQueue
   #waitingBytes = 0
+  #pause: Promise<unknown> | undefined
 
   constructor(parts: InboxParts) {
     this.#parts = parts
@@ -41,7 +45,20 @@ export class Inbox {
   }
 
   get isEmpty(): boolean {
-    return this.#waiting.size === 0
+    return this.#waiting.size === 0 && this.#pause === undefined
+  }
+
+  /** Ends the pause. A later session must not wait for the writes of an earlier one. */
+  resume(): void {
+    if (this.#pause === undefined) return
+    this.#pause = undefined
+    this.#waiting.resume()
+  }
+
+  #pauseFor(wait: Promise<unknown>): void {
+    this.#pause = wait
+    this.#waiting.pause()
+    void wait.then(() => this.#pause === wait && this.resume())
   }
 
   /** Reads what a connection has just received. False if its stream must end. */
@@ -85,6 +102,8 @@ export class Inbox {
     const early = session.takenEarly.size > 0 ? session.takenEarly.get(number) : undefined
     if (early !== undefined) session.takenEarly.delete(number)
     const verdict = early ?? this.#deliver(message)
+    const wait = this.#parts.waitAfter(message)
+    if (wait !== undefined) this.#pauseFor(wait)
     if (verdict === true) return
     const refusal = refusalOf(number, verdict)
     session.noteRefused(refusal)

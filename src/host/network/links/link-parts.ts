@@ -5,6 +5,7 @@ import type { WireSettings } from '../../../core/wire/index.ts'
 import type { Clock } from '../../base/clock.ts'
 import type { Transport } from '../../base/transport.ts'
 import type { MessageLimits } from './limits.ts'
+import type { Parcel } from './parcel.ts'
 import type { Paths } from './paths.ts'
 import type { SessionEnd } from './session.ts'
 import type { SharedFrames } from './shared-frames.ts'
@@ -17,6 +18,10 @@ export interface LinkUser {
   deliver(message: Uint8Array, from: string): Verdict
   /** Whether a received message overtakes those that wait for their listeners. */
   isUrgent(message: Uint8Array, from: string): boolean
+  /** The message that must precede those of the application. A link sends it again whenever it is another object. */
+  markMessage(): Parcel | undefined
+  /** The wait of the messages behind a delivered one, if they must wait. It never rejects. */
+  waitAfter(message: Uint8Array, from: string): Promise<unknown> | undefined
   sessionEnded(end: SessionEnd): void
   /** `Links.canConnect` has another answer for this member. */
   pathChanged(name: string): void

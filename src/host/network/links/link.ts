@@ -9,17 +9,17 @@
 import { giveUpMs, silenceMs } from '../../../core/base/waits.ts'
 import type { Address, CloseReason, Millis, StreamId } from '../../../core/index.ts'
 import type { Greeting } from '../../../core/wire/index.ts'
-import { IGNORED, type Settle } from '../../base/async/waiting.ts'
+import { IGNORED } from '../../base/async/waiting.ts'
 import type { Alarm } from '../../base/clock.ts'
 import { NEVER } from '../../base/deadline.ts'
 import type { Connection } from './connection.ts'
-import { notTaken, REASON_TEXT, UNEXPECTED_TEXT } from './errors.ts'
+import { notTaken, REASON_TEXT, reasonOf, UNEXPECTED_TEXT } from './errors.ts'
 import { Flusher } from './flusher.ts'
 import { type Agreed, Handshake } from './handshake.ts'
 import { Inbox } from './inbox.ts'
 import type { LinkParts } from './link-parts.ts'
 import { afterDemand, afterGreetings, afterLoss, afterProgress, ENDED, IDLE } from './link-state.ts'
-import { Outgoing, type Scope } from './outgoing.ts'
+import { Outgoing, type Receipt, type Scope } from './outgoing.ts'
 import { EMPTY_PARCEL, type Parcel } from './parcel.ts'
 import { type EndReason, Session } from './session.ts'
 import { refusedNumber } from './verdict.ts'
@@ -79,6 +79,7 @@ export class Link {
       clock,
       deliver: (message) => parts.deliver(message, name),
       isUrgent: (message) => parts.isUrgent(message, name),
+      waitAfter: (message) => parts.waitAfter(message, name),
       onRefusal: (refusal) => void this.#refusalsToTell.push(refusal),
       onIterationEnd: () => this.#confirmDelivered(),
     })
@@ -111,11 +112,25 @@ export class Link {
   }
 
   /** Sends a message; `settle` resolves when the member has it, and rejects when it does not take it. */
-  send(message: Parcel, settle: Settle<void>, scope: Scope): void {
-    if (!this.#queue.add(message, settle, scope)) return
-    if (message !== EMPTY_PARCEL) this.#parts.countSent()
+  send(message: Parcel, settle: Receipt, scope: Scope): void {
+    if (message !== EMPTY_PARCEL && settle.isUrgent !== true) this.#queueMarks()
+    const isQueued = this.#queue.add(message, settle, scope)
+    // The marks of a refused message must leave too.
+    if (!isQueued && !this.#queue.isUnwritten) return
+    if (isQueued && message !== EMPTY_PARCEL) this.#parts.countSent()
     if (this.isConnected) return this.#flusher.plan()
     this.#connect(this.#parts.clock.now())
+  }
+
+  #queueMarks(): void {
+    const { session } = this
+    const marks = this.#parts.markMessage()
+    if (marks === undefined || marks === session.marks || session.marks === 'refused') return
+    session.marks = marks
+    const reject = (error: unknown) => {
+      session.marks = reasonOf(error) === 'no-listener' ? 'refused' : undefined
+    }
+    this.#queue.add(marks, { isUnawaited: true, resolve: IGNORED.resolve, reject }, 'member')
   }
 
   /** Asks for all receipts at once from now on, also for those that could be late so far. */
@@ -142,6 +157,7 @@ export class Link {
     this.#handshake.stop()
     this.#dropConnection()
     this.#state = ENDED
+    this.#inbox.resume()
     this.#queue.fail(error)
     this.#parts.sessionEnded(end)
   }
@@ -163,6 +179,7 @@ export class Link {
     const end = { name: this.name, reason: 'restarted', error } as const
     this.session.end = end
     this.session = this.#newSession(this.session.ourId)
+    this.#inbox.resume()
     this.#queue.restart(error, this.#unreceivedSinceMs(agreed))
     this.#parts.sessionEnded(end)
   }

@@ -125,6 +125,8 @@ export class Links {
       remembersMs: () => Math.floor(clock.now() - this.#forgotMs),
       remove: (name) => void this.#linkByName.delete(name),
       isUrgent: (message, from) => user.isUrgent(message, from),
+      markMessage: () => user.markMessage(),
+      waitAfter: (message, from) => user.waitAfter(message, from),
       pingAfterMs: (name) => user.pingAfterMs(name),
       sessionEnded: (end) => {
         this.#forgotMs = clock.now()

@@ -159,6 +159,13 @@ const counted = {
     alerts: [LASTING],
     page: 'troubleshooting/values.md',
   },
+  stale: {
+    says: 'a listener, job or section ran without the earlier writes of a member, which did not arrive',
+    fix: 'the log of that member names the writer; check it with `hearsay why`',
+    metrics: [],
+    alerts: [LASTING],
+    page: 'troubleshooting/values.md',
+  },
   merge: {
     says: 'the merge or validate of a custom map threw or broke a law',
     fix: 'members may hold different values; the log of that member has the first error',

@@ -9,12 +9,14 @@ import { isQuorum, type Term } from '../../council/term.ts'
 import type { TableHost } from '../../hand-over/table.ts'
 import type { Put, Reply, Result } from '../protocol/claim-messages.ts'
 import { type Claim, hasBegun, isFinished } from '../protocol/claims.ts'
+import type { Traces } from '../protocol/traces.ts'
 import type { Counter, VoterClient } from '../protocol/voter-client.ts'
 
 export interface BallotParts {
   readonly host: Pick<TableHost, 'paths' | 'roster'>
   readonly client: Pick<VoterClient, 'send'>
   readonly council: Pick<Council, 'doubt' | 'seatsFor' | 'term'>
+  readonly traces: Pick<Traces, 'rowsOf'>
 }
 
 export interface Round {
@@ -128,8 +130,10 @@ class Ballot implements Counter {
   /** A seat that had a loser's bid would take the lock for free, and give turns. A job reports its begin anyway. */
   #reportWin(member: string): void {
     const { isOrdered, request } = this.#round
-    if (this.#isGrant && !isOrdered)
-      this.#parts.client.send(member, { put: { ...request.put, stage: 'running' } })
+    if (!this.#isGrant || isOrdered) return
+    // The rival there may also be an earlier holder, whose release that seat has missed.
+    const traces = this.#parts.traces.rowsOf(request.put.key).map(({ trace }) => trace)
+    this.#parts.client.send(member, { put: { ...request.put, stage: 'running', traces } })
   }
 
   #isFinalRefusal(member: string): boolean {

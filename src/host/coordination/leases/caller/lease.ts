@@ -85,7 +85,8 @@ export class Lease {
 
   /** The claim for a lifeline. */
   get #claim(): Claim {
-    return { ...this.#parts.run.bid, stage: 'running' }
+    const { run } = this.#parts
+    return { ...run.bid, stage: 'running', traces: run.traces() }
   }
 
   /** Aborts when the job must stop. */

@@ -19,6 +19,7 @@ import {
 } from '../../../base/async/waiting.ts'
 import { type Budget, COST_BYTES } from '../../../base/budget.ts'
 import { throwIfAborted } from '../../../base/signals.ts'
+import type { EarlierWrites } from '../../../messaging/messages/earlier-writes.ts'
 import { type NodeLimits, tableBudget, whyFull } from '../../../network/links/limits.ts'
 import type { Faults } from '../../../reports/faults/faults.ts'
 import type { Council } from '../../council/council.ts'
@@ -27,12 +28,14 @@ import type { TableHost } from '../../hand-over/table.ts'
 import { LEASE_MS, SETTLE_MS } from '../../hand-over/times.ts'
 import { type Claim, isFinished } from '../protocol/claims.ts'
 import type { Runs } from '../protocol/runs.ts'
+import type { Trace, Traces } from '../protocol/traces.ts'
 import { VoterClient } from '../protocol/voter-client.ts'
 import type { Lifeline } from '../trustees/lifeline.ts'
 import type { Voter } from '../voter/voter.ts'
 import { Attempt, type AttemptOptions, type AttemptParts, mayRunElsewhere } from './attempt.ts'
 import { type Call, titleOf } from './call.ts'
 import { CallWait } from './call-wait.ts'
+import { EarlierHolders } from './earlier-holders.ts'
 import { HeldLeases, type LeaveLimits, leaving } from './held-leases.ts'
 import { BARRED, Lease } from './lease.ts'
 import {
@@ -42,6 +45,7 @@ import {
   type Miss,
   timedOut,
   UNANSWERED,
+  UNWRITTEN,
   withReason,
   withTitle,
 } from './misses.ts'
@@ -69,7 +73,9 @@ export interface LeasesParts {
   readonly limits: NodeLimits
   readonly runs: Runs
   readonly tokens: Tokens
+  readonly traces: Traces
   readonly voter: Voter
+  readonly writes: EarlierWrites
   readonly allowsSplit: boolean
   /** Whether the members can prove the exit of one that accepts connections. */
   readonly showsExits: boolean
@@ -90,8 +96,11 @@ export class Leases implements AttemptParts {
   readonly runs: Runs
   readonly stalls: Stalls
   readonly tokens: Tokens
+  readonly traces: Traces
   readonly voter: Voter
+  readonly writes: EarlierWrites
   lostCount = 0
+  readonly #earlier: EarlierHolders
   readonly #allowsSplit: boolean
   readonly #showsExits: boolean
   readonly #lockPauses: WaitGroup
@@ -110,14 +119,17 @@ export class Leases implements AttemptParts {
     this.faults = faults
     this.runs = runs
     this.tokens = tokens
+    this.traces = parts.traces
     this.voter = voter
+    this.writes = parts.writes
+    this.#earlier = new EarlierHolders(parts)
     this.#allowsSplit = allowsSplit
     this.random = new Random(host.clock.seed())
     this.budget = tableBudget(limits)
     this.pauses = new WaitGroup(host.clock)
     this.#lockPauses = new WaitGroup(host.clock)
     this.#votes = new VoteQueue(this.budget, this.pauses)
-    this.client = new VoterClient(host, council, (requests) =>
+    this.client = new VoterClient(host, council, parts.traces, (requests) =>
       voter.answer(requests, host.selfName),
     )
     this.reports = new Reports(this)
@@ -236,7 +248,12 @@ export class Leases implements AttemptParts {
       }
       const taken = await this.#attempt(wait, delay ? 'turn' : 'arriving', DECIDE_MS_MIN)
       if (taken instanceof Lease) return taken
-      if (taken.kind === 'lost' && taken.claim && isFinished(taken.claim)) return taken.claim
+      if (taken.kind === 'lost' && taken.claim && isFinished(taken.claim)) {
+        // The caller has waited for the job, and goes on to read what it wrote.
+        const arrival = this.#earlier.await(call.key)
+        if (arrival === undefined || (await this.#within(wait, arrival))) return taken.claim
+        throw errorOf(call, { kind: 'behind' })
+      }
       if (taken.kind !== 'lost' && mayRunElsewhere(call, this.council)) throw errorOf(call, taken)
       // The next turn may come at once, before the timer of its wait.
       const { timeoutMs, wholeMs } = wait.rest()
@@ -352,6 +369,17 @@ export class Leases implements AttemptParts {
     this.stalls.note(call, outcome)
     if (outcome.kind !== 'won') return outcome
     const lease = this.#hold(outcome.run)
+    const arrival = this.#earlier.await(call.key)
+    if (arrival !== undefined) {
+      let settled: readonly Trace[] | undefined
+      try {
+        settled = await this.#within(wait, arrival)
+      } finally {
+        if (settled === undefined) lease.release()
+      }
+      if (settled === undefined) return { kind: 'behind' }
+      outcome.run.settled = settled
+    }
     if (lease.loss === undefined && pauses.ended === undefined) {
       // No call gives up because of a lock, so its seats need not know that it begins.
       if (call.kind === 'lock') return lease
@@ -364,6 +392,13 @@ export class Leases implements AttemptParts {
     lease.release()
     pauses.throwIfEnded()
     return { kind: 'undecided' }
+  }
+
+  /** Awaits the writes of earlier holders, within the limits of the call. */
+  #within<T>(wait: CallWait, arrival: Promise<T>): Promise<T> {
+    arrival.catch(() => {})
+    const step = { waiting: wait.voteLimits, group: this.pausesOf(wait.call), cause: UNWRITTEN }
+    return wait.until<T>(({ resolve, reject }) => void arrival.then(resolve, reject), step)
   }
 
   #hold(run: Run): Lease {

@@ -14,6 +14,8 @@ export type Miss =
   | { readonly kind: 'lost'; readonly claim: Claim | undefined }
   | ({ readonly kind: 'too-few' } & NoQuorum)
   | { readonly kind: 'undecided' }
+  /** It has won, but lacks writes of an earlier holder. */
+  | { readonly kind: 'behind' }
 
 export interface NoQuorum extends Shortfall {
   /** The finding of the council, with the next step. */
@@ -35,6 +37,10 @@ export const CROWDED: DelayCause = {
 export const UNANSWERED: DelayCause = {
   reason: 'silent',
   text: 'the members have not answered; check them with `hearsay doctor`',
+}
+export const UNWRITTEN: DelayCause = {
+  reason: 'silent',
+  text: 'the writes of an earlier holder have not arrived; check the members with `hearsay doctor`',
 }
 const UNDECIDED: DelayCause = {
   reason: 'silent',
@@ -58,6 +64,7 @@ export function noQuorumText({ reached, needed, why }: NoQuorum): string {
 
 export function delayOf(miss: Miss): DelayCause {
   if (miss.kind === 'too-few') return { reason: 'silent', text: noQuorumText(miss) }
+  if (miss.kind === 'behind') return UNWRITTEN
   return miss.kind === 'lost' ? heldBy(miss.claim?.holder ?? '') : UNDECIDED
 }
 

@@ -5,12 +5,14 @@
 // members, since the claim may have arrived, and members that have lost their seat.
 
 import type { Millis } from '../../../../core/index.ts'
+import type { EarlierWrites } from '../../../messaging/messages/earlier-writes.ts'
 import type { Council } from '../../council/council.ts'
 import type { Tokens } from '../../council/tokens.ts'
 import type { TableHost } from '../../hand-over/table.ts'
 import { ASK_MS } from '../../hand-over/times.ts'
 import { type Claim, isFinished, type Stage } from '../protocol/claims.ts'
 import type { OpenRun, Runs } from '../protocol/runs.ts'
+import type { Trace, Traces } from '../protocol/traces.ts'
 import type { VoterClient } from '../protocol/voter-client.ts'
 import type { Voter } from '../voter/voter.ts'
 import { holdRound, type Round, type Verdict } from './ballot.ts'
@@ -24,6 +26,8 @@ export interface RunParts {
   readonly reports: Reports
   readonly runs: Runs
   readonly tokens: Tokens
+  readonly traces: Traces
+  readonly writes: EarlierWrites
   /** This node's own voter. */
   readonly voter: Voter
   /** The number of members that must agree for this value of the option `quorum`. */
@@ -35,7 +39,10 @@ export class Run {
   readonly token: number
   /** The claim with which it has asked. */
   readonly bid: Claim
+  /** What it has found out about the losses of earlier holders. */
+  settled: readonly Trace[] = []
   readonly #parts: RunParts
+  readonly #writesBefore: number
   readonly #open: OpenRun
   readonly #term: Council['term']
 
@@ -43,6 +50,7 @@ export class Run {
     this.call = call
     this.token = parts.tokens.propose()
     this.#parts = parts
+    this.#writesBefore = parts.writes.reads.marksCount('written')
     this.#open = parts.runs.begin()
     this.#term = parts.council.term
     this.bid = this.#claim('tentative', leaseMs)
@@ -60,8 +68,17 @@ export class Run {
       token: this.token,
       hasFailed,
       untilMs: clock.now() + ms,
+      traces: stage === 'done' ? this.traces() : undefined,
     }
     return this.#open.claim
+  }
+
+  /** What the next holder must see. That includes all writes during this run, also those to a busy key. */
+  traces(): readonly Trace[] | undefined {
+    const { writes } = this.#parts
+    const hasWritten = writes.reads.marksCount('written') !== this.#writesBefore
+    const traces = [...writes.ownMarks(hasWritten ? 'written' : 'marked'), ...this.settled]
+    return traces.length === 0 ? undefined : traces
   }
 
   take(yields: boolean, options: Pick<Round, 'askMs' | 'isOrdered'>): Promise<Verdict> {
@@ -115,7 +132,8 @@ export class Run {
   release(hasWon = true): void {
     const { client, council, host, runs } = this.#parts
     const { id: run, recipients } = this.#open
-    const request = { free: { key: this.call.key, run, token: this.token }, hasWon }
+    const traces = hasWon ? this.traces() : undefined
+    const request = { free: { key: this.call.key, run, token: this.token, traces }, hasWon }
     runs.end(this.#open, host.clock.now())
     // The present seats may have received a copy.
     if (hasWon || council.term !== this.#term)

@@ -6,7 +6,8 @@ import { fieldsOf, listOf, numberOf, textOf } from '../../../base/fields.ts'
 import { readCount, readOptionalTerm } from '../../council/messages.ts'
 import type { Term } from '../../council/term.ts'
 import { LEASE_MS } from '../../hand-over/times.ts'
-import type { Claim, KeyOfRun } from './claims.ts'
+import { type Claim, hasBegun, type KeyOfRun } from './claims.ts'
+import { type Cursors, readNews, readTraces, type TraceNews } from './traces.ts'
 
 export const VOTE_REQUEST = 'hearsay:vote'
 export const REQUESTS_MAX = 100
@@ -58,32 +59,40 @@ export interface Reply {
   readonly isBarred: boolean
   readonly token: number
   readonly results: readonly Result[]
+  /** What earlier holders of these keys have left. */
+  readonly news?: readonly TraceNews[] | undefined
+}
+
+/** The keys that these requests ask for. */
+export function keysOfBids(requests: readonly ClaimRequest[]): readonly string[] {
+  return requests.flatMap((one) => ('put' in one && !hasBegun(one.put) ? one.put.key : []))
 }
 
 export function writeRequests(
   termId: string,
   requests: readonly ClaimRequest[],
   now: Millis,
+  cursors?: Cursors,
 ): string {
   const written = requests.map((one) =>
     'put' in one ? { ...one, put: writeClaim(one.put, now) } : one,
   )
-  return JSON.stringify({ termId, requests: written })
+  return JSON.stringify({ termId, requests: written, cursors })
 }
 
 export function readRequests(text: string, now: Millis) {
-  const { termId, requests } = fieldsOf(JSON.parse(text))
+  const { termId, requests, cursors = {} } = fieldsOf(JSON.parse(text))
   const read = listOf(requests, REQUESTS_MAX).map((one) => readRequest(one, now))
-  return { termId: textOf(termId), requests: read }
+  return { termId: textOf(termId), requests: read, cursors: fieldsOf(cursors) }
 }
 
 function readRequest(value: unknown, now: Millis): ClaimRequest {
   const { put, yields, free, hasWon, awaits } = fieldsOf(value)
   if (put !== undefined) return { put: readClaim(put, now), yields: yields === true }
-  const { key, run, token, patienceMs, hasBacklog, isFailing } = fieldsOf(free ?? awaits)
+  const { key, run, token, traces, patienceMs, hasBacklog, isFailing } = fieldsOf(free ?? awaits)
   if (free !== undefined) {
     const ended = { key: textOf(key, KEY_LENGTH_MAX), run: textOf(run), token: readCount(token) }
-    return { free: ended, hasWon: hasWon === true }
+    return { free: { traces: readTraces(traces), ...ended }, hasWon: hasWon === true }
   }
   return {
     awaits: {
@@ -101,7 +110,7 @@ export function writeReply(reply: Reply, now: Millis): string {
 }
 
 export function readReply(text: string, now: Millis): Reply {
-  const { termId, term, votes, isBarred, token, results } = fieldsOf(JSON.parse(text))
+  const { termId, term, votes, isBarred, token, results, news } = fieldsOf(JSON.parse(text))
   const readResult = (one: unknown) => WORDS.find((word) => word === one) ?? readClaim(one, now)
   return {
     termId: textOf(termId),
@@ -110,27 +119,38 @@ export function readReply(text: string, now: Millis): Reply {
     isBarred: isBarred === true,
     token: readCount(token),
     results: listOf(results, REQUESTS_MAX).map(readResult),
+    news: readNews(news),
   }
 }
 
 export function writeClaim(claim: Claim, now: Millis): object {
-  const { key, run, holder, address, stage, token, hasFailed } = claim
+  const { key, run, holder, address, stage, token, hasFailed, traces } = claim
   const ttlMs = Math.min(Math.max(0, Math.ceil(claim.untilMs - now)), CLAIM_MS_MAX)
   if (stage === 'done')
-    return { key, run, holder, token, ttlMs, isDone: true, hasFailed: hasFailed || undefined }
+    return {
+      key,
+      run,
+      holder,
+      token,
+      ttlMs,
+      traces,
+      isDone: true,
+      hasFailed: hasFailed || undefined,
+    }
   return {
     key,
     run,
     holder,
     token,
     ttlMs,
+    traces,
     address,
     isTentative: stage === 'tentative' || undefined,
   }
 }
 
 export function readClaim(value: unknown, now: Millis): Claim {
-  const { key, run, holder, address, isDone, isTentative, hasFailed, token, ttlMs } =
+  const { key, run, holder, address, isDone, isTentative, hasFailed, token, ttlMs, traces } =
     fieldsOf(value)
   const unfinished = isTentative === true ? 'tentative' : 'running'
   return {
@@ -142,5 +162,6 @@ export function readClaim(value: unknown, now: Millis): Claim {
     token: readCount(token ?? 0),
     hasFailed: hasFailed === true,
     untilMs: now + numberOf(ttlMs, 0, CLAIM_MS_MAX),
+    traces: readTraces(traces),
   }
 }

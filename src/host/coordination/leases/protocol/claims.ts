@@ -10,6 +10,7 @@
 import type { Millis } from '../../../../core/index.ts'
 import type { Budget } from '../../../base/budget.ts'
 import { ExpiringRows } from '../../hand-over/expiring-rows.ts'
+import type { Trace } from './traces.ts'
 
 /** `tentative`: the run may still give up. `done`: the key stays taken whatever happens to its holder. */
 export type Stage = 'tentative' | 'running' | 'done'
@@ -28,9 +29,11 @@ export interface Claim {
   /** The job has ended with an error. */
   readonly hasFailed: boolean
   readonly untilMs: Millis
+  /** Only in messages: what the next holder must see. */
+  readonly traces?: readonly Trace[] | undefined
 }
 
-export type KeyOfRun = Pick<Claim, 'key' | 'run' | 'token'>
+export type KeyOfRun = Pick<Claim, 'key' | 'run' | 'token' | 'traces'>
 
 interface Kept extends Claim {
   /** The version of the table at which the claim last changed. */
@@ -164,6 +167,11 @@ export class Claims {
   isOver({ address, holder, run }: Claim, now: Millis): boolean {
     if (this.#released.get(run, now) !== undefined) return true
     return address !== DEPARTED && this.#parts.hasExited(holder, run)
+  }
+
+  /** Whether a late copy is of a run whose release or end has arrived here. */
+  hasReported({ key, run }: KeyOfRun, now: Millis): boolean {
+    return this.#released.get(run, now) !== undefined || this.#done.get(key, now)?.run === run
   }
 
   hasEnded(claim: Claim, now: Millis): boolean {

@@ -10,6 +10,7 @@ import type { Council } from '../../council/council.ts'
 import type { TableHost } from '../../hand-over/table.ts'
 import {
   type ClaimRequest,
+  keysOfBids,
   REQUESTS_MAX,
   type Reply,
   type Result,
@@ -17,6 +18,7 @@ import {
   VOTE_REQUEST,
   writeRequests,
 } from './claim-messages.ts'
+import type { Traces } from './traces.ts'
 
 export interface Counter {
   /** The usual time for its answers. */
@@ -35,12 +37,14 @@ export type AnswerOwn = (requests: readonly ClaimRequest[]) => Reply
 export class VoterClient {
   readonly #host: TableHost
   readonly #council: Council
+  readonly #traces: Traces
   readonly #answerOwn: AnswerOwn
   #batchByMember = new Map<string, Batch>()
 
-  constructor(host: TableHost, council: Council, answerOwn: AnswerOwn) {
+  constructor(host: TableHost, council: Council, traces: Traces, answerOwn: AnswerOwn) {
     this.#host = host
     this.#council = council
+    this.#traces = traces
     this.#answerOwn = answerOwn
   }
 
@@ -70,7 +74,13 @@ export class VoterClient {
 
   #ask(member: string, batch: Batch): void {
     const { clock, paths, request, tell } = this.#host
-    const payload = writeRequests(this.#council.term?.id ?? '', batch.requests, clock.now())
+    const cursors = this.#traces.cursorsFor(member, () => keysOfBids(batch.requests))
+    const payload = writeRequests(
+      this.#council.term?.id ?? '',
+      batch.requests,
+      clock.now(),
+      cursors,
+    )
     const askMs = Math.max(...batch.counters.map((counter) => counter?.askMs ?? 0))
     if (askMs === 0) return tell(member, VOTE_REQUEST, payload)
     const asking = request(member, VOTE_REQUEST, payload, { timeoutMs: answerWaitMs(paths, askMs) })
@@ -87,6 +97,7 @@ export class VoterClient {
     } catch {
       return undefined
     }
+    this.#traces.hear(member, reply.news)
     this.#council.hear(reply.term, reply.token)
     if (reply.termId < (this.#council.term?.id ?? '')) this.#council.inform(member)
     return reply

@@ -82,11 +82,11 @@ export class Trustee {
     report(claim, () => this.#runs.get(claim.run, host.clock.now())?.untilMs === claim.untilMs)
   }
 
-  #free({ key, run, token }: Claim): void {
+  #free({ key, run, token, traces }: Claim): void {
     const { client, council, host } = this.#parts
     this.#runs.delete(run)
     for (const member of new Set([...council.seatsFor(key), host.selfName]))
-      client.send(member, { free: { key, run, token }, hasWon: true })
+      client.send(member, { free: { key, run, token, traces }, hasWon: true })
   }
 
   async #judge(process: string, alarm: Alarm): Promise<void> {

@@ -1,41 +1,73 @@
-// The claims of this node in the form in which the council copies them to the seats of a new term.
+// The claims and traces of this node in the form in which the council copies them to the seats of a new term.
 
+import { fieldsOf } from '../../../base/fields.ts'
 import type { Records } from '../../council/envoy.ts'
 import { PAGE_ROWS_MAX, type Page } from '../../council/messages.ts'
 import type { TableHost } from '../../hand-over/table.ts'
 import { readClaim, writeClaim } from '../protocol/claim-messages.ts'
-import type { Claims } from '../protocol/claims.ts'
+import type { Claim, Claims } from '../protocol/claims.ts'
 import type { Runs } from '../protocol/runs.ts'
+import { readBucket, readTrace, type Traces } from '../protocol/traces.ts'
+import type { UnreportedRuns } from './unreported-runs.ts'
+
+export interface ClaimRecordsParts {
+  readonly host: TableHost
+  readonly claims: Claims
+  readonly runs: Runs
+  readonly traces: Traces
+  readonly unreported: UnreportedRuns
+}
 
 export class ClaimRecords implements Records {
   readonly #host: TableHost
   readonly #claims: Claims
   readonly #runs: Runs
+  readonly #traces: Traces
+  readonly #unreported: UnreportedRuns
 
-  constructor(host: TableHost, claims: Claims, runs: Runs) {
+  constructor({ host, claims, runs, traces, unreported }: ClaimRecordsParts) {
+    this.#traces = traces
+    this.#unreported = unreported
     this.#host = host
     this.#claims = claims
     this.#runs = runs
   }
 
+  /** A claim that has ended is not copied, so its loss must be noted before. */
   get version(): number {
+    this.#unreported.checkAll()
     return this.#claims.version
   }
 
   page(since: number): Page {
     const nowMs = this.#host.clock.now()
-    const { claims, version } = this.#claims.changes(since, PAGE_ROWS_MAX, nowMs)
-    return { rows: claims.map((claim) => writeClaim(claim, nowMs)), version }
+    const { claims } = this.#claims.changes(since, PAGE_ROWS_MAX, nowMs)
+    const changed = [...claims, ...this.#traces.changes(since)]
+      .sort((one, other) => one.version - other.version)
+      .slice(0, PAGE_ROWS_MAX)
+    const rows = changed.map((row) =>
+      'trace' in row ? { bucket: row.bucket, trace: row.trace } : writeClaim(row, nowMs),
+    )
+    return { rows, version: changed[PAGE_ROWS_MAX - 1]?.version ?? this.#claims.version }
   }
 
   merge(rows: readonly unknown[]): void {
     const nowMs = this.#host.clock.now()
-    for (const row of rows) this.#claims.keep(readClaim(row, nowMs), nowMs)
+    for (const row of rows) {
+      const { bucket, trace } = fieldsOf(row)
+      if (trace === undefined) this.#keep(readClaim(row, nowMs), nowMs)
+      else this.#traces.keep(readBucket(bucket), readTrace(trace))
+    }
+  }
+
+  #keep(claim: Claim, nowMs: number): boolean {
+    this.#unreported.follow(claim)
+    return this.#claims.keep(claim, nowMs)
   }
 
   keepOwnRuns(): void {
     const { clock, selfName } = this.#host
     for (const { claim, recipients } of this.#runs.open)
-      if (claim !== undefined && this.#claims.keep(claim, clock.now())) recipients.add(selfName)
+      if (claim !== undefined && this.#keep(claim, clock.now())) recipients.add(selfName)
   }
 }

@@ -4,11 +4,14 @@
 
 import type { Millis } from '../../../../core/index.ts'
 import { fieldsOf } from '../../../base/fields.ts'
+import type { EarlierWrites } from '../../../messaging/messages/earlier-writes.ts'
 import type { Council } from '../../council/council.ts'
 import type { TableHost } from '../../hand-over/table.ts'
 import { readClaim, writeClaim } from '../protocol/claim-messages.ts'
 import { type Claim, type Claims, DEPARTED, isFinished } from '../protocol/claims.ts'
 import type { Runs } from '../protocol/runs.ts'
+import { readTraces } from '../protocol/traces.ts'
+import type { UnreportedRuns } from './unreported-runs.ts'
 
 const REQUEST = 'hearsay:run'
 const AROUND_MS = 1000
@@ -21,6 +24,8 @@ export interface RunNewsParts {
   readonly claims: Claims
   readonly council: Council
   readonly runs: Runs
+  readonly unreported: UnreportedRuns
+  readonly writes: EarlierWrites
 }
 
 export class RunNews {
@@ -35,9 +40,10 @@ export class RunNews {
       const claim = readClaim(about, clock.now())
       const news =
         this.#newsOf(claim, from) ?? (relays === true ? await this.#relay(claim) : undefined)
-      return typeof news === 'object'
-        ? { claim: writeClaim(news, clock.now()) }
-        : { isOver: news === 'over' }
+      if (typeof news === 'object') return { claim: writeClaim(news, clock.now()) }
+      // The holder's own answer stands for the release that the seat has missed.
+      const traces = parts.runs.isOwn(claim.run) ? parts.writes.ownMarks('written') : undefined
+      return { isOver: news === 'over', traces }
     })
   }
 
@@ -78,10 +84,14 @@ export class RunNews {
     const payload = { about: writeClaim(claim, clock.now()), relays: options.relays }
     try {
       const asking = request(member, REQUEST, payload, { timeoutMs: options.timeoutMs })
-      const { claim: present, isOver } = fieldsOf(
-        JSON.parse((await paths.unlessDoubted(member, asking)).text),
-      )
+      const {
+        claim: present,
+        isOver,
+        traces,
+      } = fieldsOf(JSON.parse((await paths.unlessDoubted(member, asking)).text))
       if (present !== undefined) return readClaim(present, clock.now())
+      if (traces !== undefined)
+        this.#parts.unreported.report({ ...claim, traces: readTraces(traces) })
       return isOver === true ? 'over' : undefined
     } catch {
       return undefined

@@ -9,6 +9,7 @@ import { Deputy } from '../lines/deputy.ts'
 import { Lines } from '../lines/lines.ts'
 import {
   type ClaimRequest,
+  keysOfBids,
   type Put,
   type Reply,
   type Result,
@@ -17,6 +18,7 @@ import {
   writeReply,
 } from '../protocol/claim-messages.ts'
 import { CLAIMS_MAX, type Claim, hasBegun, isFinished, type KeyOfRun } from '../protocol/claims.ts'
+import type { Traces } from '../protocol/traces.ts'
 import { BlockingRuns } from './blocking-runs.ts'
 import { RunNews, type RunNewsParts } from './run-news.ts'
 
@@ -26,6 +28,7 @@ const FULL = `the members remember ${CLAIMS_MAX} keys of jobs, or as many as thi
 
 export interface VoterParts extends RunNewsParts {
   readonly tokens: Tokens
+  readonly traces: Traces
 }
 
 export class Voter {
@@ -57,8 +60,10 @@ export class Voter {
     })
     this.#deputy = new Deputy({ clock, claimOf, giveTurn: this.lines.giveTurn })
     host.onRequest(VOTE_REQUEST, ({ from, text }) => {
-      const { termId, requests } = readRequests(text, clock.now())
-      return writeReply(this.answer(requests, from, termId), clock.now())
+      const { termId, requests, cursors } = readRequests(text, clock.now())
+      const reply = this.answer(requests, from, termId)
+      const news = parts.traces.newsFor(() => keysOfBids(requests), cursors)
+      return writeReply({ news, ...reply }, clock.now())
     })
     council.onChange(() => clock.soon(() => this.#followTerm()))
   }
@@ -69,11 +74,12 @@ export class Voter {
   }
 
   answer(requests: readonly ClaimRequest[], from: string, callersTermId?: string): Reply {
-    const { council, tokens } = this.#parts
+    const { council, tokens, unreported } = this.#parts
     const { isBarred, isVoting, term } = council
     const termId = term?.id ?? ''
     const results = requests.map((request): Result => {
       if ('put' in request) return this.#put(request, termId)
+      if ('free' in request) unreported.report(request.free)
       if ('awaits' in request) this.#deputy.add(from, request.awaits)
       else if (request.hasWon) this.#free(request.free, true)
       else this.#withdraw(request.free, termId)
@@ -151,11 +157,13 @@ export class Voter {
       warnEachMinute(host, { total: ++this.#refusedKeys }, FULL)
       return 'full'
     }
+    this.#parts.unreported.check(claim.key)
     return tokens.admit(claim.key, claim.token) ? this.#keep(claim, termId) : 'low'
   }
 
   #keep(claim: Claim, termId: string): Result {
-    const { claims, host } = this.#parts
+    const { claims, host, unreported } = this.#parts
+    unreported.follow(claim)
     if (!claims.keep(claim, host.clock.now(), termId)) return 'over'
     this.lines.keyChanged(claim.key, isFinished(claim) ? 'ended' : 'taken')
     this.#deputy.keyChanged(claim.key, claim.holder)

@@ -1,0 +1,100 @@
+// Waits until this node has the writes of the earlier holders of a key, by their traces (protocol/traces.ts).
+//
+// A mark needs only its own writes, from whichever member has them. After a loss, any one member may be the only one
+// with a resolved write, so this node catches up with all. That also shows that a mark names writes which no member has.
+// Invariant: a holder begins without the writes of a mark only if their writer is gone, or if this node refuses them.
+
+import type { WriteMark } from '../../../../core/index.ts'
+import { ENDED } from '../../../base/async/on-abort.ts'
+import { pause } from '../../../base/async/waiting.ts'
+import type { EarlierWrites } from '../../../messaging/messages/earlier-writes.ts'
+import type { TableHost } from '../../hand-over/table.ts'
+import { isLoss, type Loss, type Trace, type TraceRow, type Traces } from '../protocol/traces.ts'
+
+/** The usual time for writes to arrive, and for healthy members to answer. */
+const PROMPT_MS = 250
+/** Silent members answer or fail within about this time. */
+const WAIT_MS = 5000
+
+export interface EarlierHoldersParts {
+  readonly host: Pick<TableHost, 'clock' | 'roster'>
+  readonly traces: Traces
+  readonly writes: EarlierWrites
+}
+
+export class EarlierHolders {
+  readonly #parts: EarlierHoldersParts
+
+  constructor(parts: EarlierHoldersParts) {
+    this.#parts = parts
+  }
+
+  /**
+   * Undefined if nothing is missing. Otherwise resolves with the traces that settle the losses, or with undefined if
+   * writes are still missing.
+   */
+  await(key: string): Promise<readonly Trace[] | undefined> | undefined {
+    const rows = this.#parts.traces.rowsOf(key).filter((row) => !this.#isSeen(row))
+    return rows.length === 0 ? undefined : this.#await(key, rows)
+  }
+
+  #isSeen(row: TraceRow): boolean {
+    const { writes } = this.#parts
+    const { trace } = row
+    // Own keys go with their member.
+    row.isSeen ||= isLoss(trace)
+      ? trace.isSettled
+      : writes.reads.holds(trace) || (trace.channel === 0 && !this.#lives(trace))
+    return row.isSeen
+  }
+
+  #lives({ name }: Trace): boolean {
+    const status = this.#parts.host.roster.view(name)?.status
+    return status === 'alive' || status === 'suspect'
+  }
+
+  async #await(key: string, rows: readonly TraceRow[]): Promise<readonly Trace[] | undefined> {
+    const { traces, writes } = this.#parts
+    const missing = rows.map(({ trace }) => trace)
+    const losses = missing.filter(isLoss)
+    const marks = missing.filter((trace): trace is WriteMark => !isLoss(trace))
+    const mayBegin = await Promise.all([this.#awaitLosses(losses), this.#awaitMarks(marks)])
+    if (mayBegin.includes(false)) return undefined
+    for (const row of rows) row.isSeen = true
+    const settled = losses.flatMap((loss) => [
+      ...writes.reads.heldMarks(loss.name),
+      { ...loss, isSettled: true },
+    ])
+    traces.add(key, settled)
+    return settled
+  }
+
+  async #awaitMarks(marks: readonly WriteMark[]): Promise<boolean> {
+    const { host, writes } = this.#parts
+    if (marks.length === 0) return true
+    const arrivals = Promise.all(marks.map((mark) => writes.arrival(mark, mark.name, WAIT_MS)))
+    const ended = new AbortController()
+    const catchUp = async () => {
+      await pause(host.clock, PROMPT_MS, ended.signal)
+      return (!ended.signal.aborted && (await writes.catchUp(WAIT_MS))) || arrivals
+    }
+    const outcome = await Promise.race([arrivals, catchUp()]).finally(() => ended.abort(ENDED))
+    if (outcome === true) return true
+    if (marks.some((mark, at) => outcome[at] === 'late' && this.#lives(mark))) return false
+    for (const mark of marks) if (!writes.reads.holds(mark)) writes.reportStale(mark.name)
+    return true
+  }
+
+  /** In a cluster without shared values, no holder waits for a silent member. */
+  async #awaitLosses(losses: readonly Loss[]): Promise<boolean> {
+    const { writes } = this.#parts
+    const { reads } = writes
+    const isUnused = () => reads.stats().sharedKeys === 0 && reads.isFetching?.() !== true
+    if (losses.length === 0) return true
+    if (isUnused() && ((await writes.catchUp(PROMPT_MS)) || isUnused())) return true
+    if (await writes.catchUp(WAIT_MS)) return true
+    if (reads.isFetching?.() === true) return false
+    for (const { name } of losses) writes.reportStale(name)
+    return true
+  }
+}

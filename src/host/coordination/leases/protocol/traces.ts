@@ -1,0 +1,158 @@
+// What earlier holders have left for the next one: how far they had written, or that their runs have ended without
+// a report. A release or an end brings traces to the seats, and a vote brings them to the next holder. Its quorum shares
+// a seat with that of each earlier holder, so it learns of them all.
+//
+// Keys share a few buckets, so that a released key needs no memory of its own. A bucket keeps the last trace of each
+// writer. A caller tells each seat how far it has read a bucket, and receives only what has changed. If no holder has
+// written state or crashed, the table stays empty, and messages have none of these fields.
+
+import { BoundedMap } from '../../../../core/base/bounded-map.ts'
+import type { WriteMark } from '../../../../core/index.ts'
+import { fieldsOf, listOf, numberOf, textOf } from '../../../base/fields.ts'
+import { hashOf } from '../../../base/rendezvous.ts'
+import { feedOf } from '../../../messaging/messages/earlier-writes.ts'
+import { readCount } from '../../council/messages.ts'
+
+const BUCKETS = 64
+/** A bucket forgets the writer that has been quiet for the longest time. */
+const TRACES_MAX = 256
+const SEATS_MAX = 16
+
+/** A run of a member that has ended without a report, so that it may have written anything. */
+export interface Loss {
+  readonly name: string
+  readonly token: number
+  /** A later holder has fetched its writes, and has left their marks. */
+  readonly isSettled: boolean
+}
+
+export type Trace = WriteMark | Loss
+
+export const isLoss = (trace: Trace): trace is Loss => 'token' in trace
+
+export interface TraceRow {
+  readonly bucket: number
+  readonly trace: Trace
+  readonly version: number
+  /** This node need not wait for it any more. */
+  isSeen: boolean
+}
+
+/** The changes of one bucket, and the cursor from which to ask for the next ones. */
+export interface TraceNews {
+  readonly bucket: number
+  readonly cursor: string
+  readonly traces: readonly Trace[]
+}
+
+export type Cursors = Readonly<Record<string, unknown>>
+
+const bucketOf = (key: string) => (hashOf(key).low >>> 0) % BUCKETS
+const NONE: readonly never[] = []
+
+export class Traces {
+  readonly #processId: string
+  readonly #nextVersion: () => number
+  readonly #buckets = new Map<number, BoundedMap<string, TraceRow>>()
+  readonly #cursorsBySeat = new BoundedMap<string, Map<number, string>>(SEATS_MAX)
+
+  /** The council copies traces together with claims, so both count their versions together. */
+  constructor(processId: string, nextVersion: () => number) {
+    this.#processId = processId
+    this.#nextVersion = nextVersion
+  }
+
+  add(key: string, traces: readonly Trace[] = NONE): void {
+    for (const trace of traces) this.keep(bucketOf(key), trace)
+  }
+
+  keep(bucket: number, trace: Trace): void {
+    const rows = this.#buckets.get(bucket) ?? new BoundedMap(TRACES_MAX)
+    const id = isLoss(trace) ? `loss ${trace.name}` : feedOf(trace)
+    const before = rows.get(id)
+    if (before !== undefined && !isLater(trace, before.trace)) return
+    rows.setNewest(id, { bucket, trace, version: this.#nextVersion(), isSeen: false })
+    this.#buckets.set(bucket, rows)
+  }
+
+  /** The rows that concern a key. */
+  rowsOf(key: string): readonly TraceRow[] {
+    return this.#buckets.size === 0 ? NONE : this.#rowsIn(bucketOf(key))
+  }
+
+  /** The rows that have changed after a version. */
+  changes(since: number): readonly TraceRow[] {
+    const rows = [...this.#buckets.keys()].flatMap((bucket) => this.#rowsIn(bucket))
+    return rows.filter(({ version }) => version > since)
+  }
+
+  #rowsIn(bucket: number): readonly TraceRow[] {
+    return [...(this.#buckets.get(bucket)?.values() ?? NONE)]
+  }
+
+  // ---- from a seat to a caller ------------------------------------------------------------
+
+  /** How far this node has read the buckets of these keys at a seat. */
+  cursorsFor(seat: string, keys: () => readonly string[]): Cursors | undefined {
+    const cursors = this.#cursorsBySeat.get(seat)
+    if (cursors === undefined) return undefined
+    const buckets = keys().map(bucketOf)
+    return Object.fromEntries(buckets.map((bucket) => [bucket, cursors.get(bucket)]))
+  }
+
+  /** What a caller has not read about these keys. A cursor of an earlier process of this name counts as none. */
+  newsFor(keys: () => readonly string[], cursors: Cursors): readonly TraceNews[] | undefined {
+    if (this.#buckets.size === 0) return undefined
+    const news = [...new Set(keys().map(bucketOf))].flatMap((bucket) => {
+      const [process, version] = String(cursors[bucket]).split(' ')
+      const since = (process === this.#processId && Number(version)) || 0
+      const rows = this.#rowsIn(bucket).filter((row) => row.version > since)
+      const cursor = `${this.#processId} ${rows.at(-1)?.version}`
+      return rows.length === 0 ? [] : { bucket, cursor, traces: rows.map(({ trace }) => trace) }
+    })
+    return news.length === 0 ? undefined : news
+  }
+
+  hear(seat: string, news: readonly TraceNews[] = NONE): void {
+    for (const { bucket, cursor, traces } of news) {
+      for (const trace of traces) this.keep(bucket, trace)
+      const cursors = this.#cursorsBySeat.get(seat) ?? new Map<number, string>()
+      this.#cursorsBySeat.set(seat, cursors.set(bucket, cursor))
+    }
+  }
+}
+
+/** Compares two traces of one writer. */
+function isLater(one: Trace, other: Trace): boolean {
+  if (!isLoss(one) || !isLoss(other))
+    return !isLoss(one) && !isLoss(other) && one.version > other.version
+  return one.token === other.token ? one.isSettled && !other.isSettled : one.token > other.token
+}
+
+// ---- readers, which throw if a message is wrong ---------------------------------------------
+
+export function readTraces(value: unknown): readonly Trace[] | undefined {
+  return value === undefined ? undefined : listOf(value, 2 * TRACES_MAX).map(readTrace)
+}
+
+export function readTrace(value: unknown): Trace {
+  const { name, token, isSettled, channel, generation, version } = fieldsOf(value)
+  if (token !== undefined)
+    return { name: textOf(name), token: readCount(token), isSettled: isSettled === true }
+  return {
+    name: textOf(name),
+    channel: Math.floor(numberOf(channel, 0, 1)),
+    generation: readCount(generation),
+    version: readCount(version),
+  }
+}
+
+export const readBucket = (value: unknown): number => Math.floor(numberOf(value, 0, BUCKETS - 1))
+
+export function readNews(value: unknown): readonly TraceNews[] | undefined {
+  if (value === undefined) return undefined
+  return listOf(value, BUCKETS).map((one) => {
+    const { bucket, cursor, traces } = fieldsOf(one)
+    return { bucket: readBucket(bucket), cursor: textOf(cursor), traces: readTraces(traces) ?? [] }
+  })
+}

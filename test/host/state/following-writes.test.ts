@@ -1,0 +1,268 @@
+// What follows a write sees it: the receiver of a later message, and the next holder of a lock or job.
+
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { EarlierHolders } from '../../../src/host/coordination/leases/caller/earlier-holders.ts'
+import { Traces } from '../../../src/host/coordination/leases/protocol/traces.ts'
+import type { Node } from '../../../src/index.ts'
+import { simCluster } from '../../../src/testing/index.ts'
+
+/** Members fetch such a value over a stream, which takes longer than any message. */
+const large = (text: string | number) => `${text} `.padEnd(3000, '.')
+const numberIn = (text: string | undefined) => Number.parseInt(text ?? '0', 10)
+const prices = (node: Node) => node.state.map<string>('prices')
+const priceAt = (node: Node) => numberIn(prices(node).get('tea'))
+const upTo = (count: number) => Array.from({ length: count }, (_, at) => at + 1)
+
+async function started(nodes: number) {
+  const cluster = await simCluster({ nodes, seed: 1, options: { logger: false } })
+  onTestFinished(() => cluster.close())
+  await cluster.run(3000)
+  const [n1, n2, n3] = [cluster.node('n1'), cluster.node('n2'), cluster.node('n3')]
+  const sleep = (ms: number) => new Promise<void>((resolve) => cluster.after(ms, resolve))
+  return { cluster, n1, n2, n3, sleep }
+}
+
+/** Connects two nodes, and returns the function that sends one message. */
+type Route = (from: Node, to: Node, hear: () => void) => Promise<() => Promise<unknown>>
+
+const topic =
+  (receipts: boolean): Route =>
+  async (from, to, hear) => {
+    await to.topic('changed', { receipts }).subscribe(hear)
+    return () => from.topic('changed', { receipts }).publish('')
+  }
+
+const ROUTES: Readonly<Record<string, Route>> = {
+  async request(from, to, hear) {
+    to.onRequest('changed', () => void hear())
+    return () => from.request(to.name, 'changed')
+  },
+  async send(from, to, hear) {
+    to.channel('changed').on(hear)
+    return () => from.channel('changed').send(to.name, '')
+  },
+  publish: topic(true),
+  'publish without receipts': topic(false),
+  async broadcast(from, to, hear) {
+    to.on('user', hear)
+    return () => from.broadcast('changed', '')
+  },
+}
+
+describe('the receiver of a message', () => {
+  test.each(Object.entries(ROUTES))('reads what was written before a %s', async (_, route) => {
+    const { cluster, n1, n3, sleep } = await started(5)
+    const read: number[] = []
+    const send = await cluster.complete(route(n1, n3, () => void read.push(priceAt(n3))))
+    for (const price of upTo(10)) {
+      await cluster.complete(prices(n1).set('tea', large(price), { acks: 1 }).then(send))
+      await cluster.complete(sleep(300))
+    }
+    expect(read).toEqual(upTo(10))
+  })
+
+  test('reads what was written before the answer to its request, also under own keys', async () => {
+    const { cluster, n1, n2 } = await started(3)
+    n1.onRequest('raise', ({ text }) => void n1.state.own.set('price', large(text)))
+    for (const price of upTo(5)) {
+      await cluster.complete(n2.request('n1', 'raise', price))
+      expect(n2.state.of('n1').get('price')?.text).toBe(large(price))
+    }
+  })
+
+  test('reads it behind the relays of a wide topic, in the order of the messages', async () => {
+    const { cluster, n1 } = await started(40)
+    const heard = cluster.nodes.map((): number[] => [])
+    let stale = 0
+    const subscribe = (node: Node, at: number) =>
+      node.topic('changed', { receipts: false }).subscribe(({ text }) => {
+        heard[at]?.push(Number(text))
+        if (priceAt(node) < Number(text)) stale++
+      })
+    await cluster.complete(Promise.all(cluster.nodes.map(subscribe)))
+    await cluster.run(3000)
+    await cluster.complete(n1.topic('changed', { receipts: false }).publish('0'))
+    await cluster.run(3000)
+    for (const one of heard) one.length = 0
+    const sentBefore = n1.metrics().link_messages_sent_total ?? 0
+    for (const price of upTo(6)) {
+      void prices(n1).set('tea', large(price))
+      void n1.topic('changed', { receipts: false }).publish(`${price}`)
+      await cluster.run(30)
+    }
+    await cluster.run(3000)
+    expect(n1.metrics().link_messages_sent_total).toBeLessThan(sentBefore + 39)
+    expect([stale, heard]).toEqual([0, cluster.nodes.map(() => upTo(6))])
+  })
+
+  test('keeps the order of messages that wait and of those that need not', async () => {
+    const { cluster, n1, n2 } = await started(3)
+    const heard: number[] = []
+    n2.channel('numbers').on(({ text }) => void heard.push(Number(text)))
+    const sends = upTo(300).map((number) => {
+      if (number % 50 === 1) void prices(n1).set('tea', large(number))
+      return n1.channel('numbers').send('n2', `${number}`)
+    })
+    await cluster.complete(Promise.all(sends))
+    expect(heard).toEqual(upTo(300))
+  })
+
+  test('is as quick beside a hot counter of the sender, and beside a paused member', async () => {
+    const { cluster, n1, n2 } = await started(12)
+    n2.onRequest('ping', () => '')
+    async function timeOfRequests() {
+      const fromMs = cluster.nowMs
+      const ask = async () => {
+        for (const _ of upTo(200)) await n1.request('n2', 'ping')
+      }
+      await cluster.complete(ask())
+      return cluster.nowMs - fromMs
+    }
+    const quietMs = await timeOfRequests()
+    for (const ms of upTo(3000)) cluster.after(ms, () => void n1.state.counter('hits').add())
+    await cluster.run(500)
+    cluster.freeze('n3', 2000)
+    expect(await timeOfRequests()).toBeLessThan(1.2 * quietMs)
+  })
+
+  test('gets one mark for each write, and none from a member that writes nothing', async () => {
+    const { cluster, n1, n2 } = await started(3)
+    n2.onRequest('ping', () => '')
+    async function messagesOfRequests() {
+      const before = n2.metrics().link_messages_received_total ?? 0
+      for (const _ of upTo(10)) await cluster.complete(n1.request('n2', 'ping'))
+      return (n2.metrics().link_messages_received_total ?? 0) - before
+    }
+    expect(await messagesOfRequests()).toBe(10)
+    await cluster.complete(prices(n1).set('tea', '1'))
+    expect(await messagesOfRequests()).toBe(11)
+    expect(await messagesOfRequests()).toBe(10)
+  })
+
+  test('gets an event whose writes have ended with their process, at the limit', async () => {
+    const { cluster, n1, n2 } = await started(3)
+    const heard: string[] = []
+    n2.on('user', ({ name }) => void heard.push(name))
+    cluster.block('tcp', ['n1'])
+    void prices(n1).set('tea', large(1), { acks: 1 })
+    for (const name of ['first', 'second']) void n1.broadcast(name, '')
+    await cluster.run(500)
+    cluster.crash('n1')
+    expect(heard).toEqual([])
+    await cluster.run(10_500)
+    expect(heard.sort()).toEqual(['first', 'second'])
+  })
+})
+
+describe('the next holder', () => {
+  const raise = (node: Node, options = {}) =>
+    prices(node).set('tea', large(priceAt(node) + 1), options)
+
+  test('of a lock loses no change, also while packets get lost', async () => {
+    const { cluster } = await started(7)
+    cluster.lose(0.05)
+    async function work(node: Node) {
+      for (const _ of upTo(5)) await node.lock('tea', () => raise(node))
+    }
+    await cluster.complete(Promise.all(cluster.nodes.map(work)))
+    await cluster.run(3000)
+    expect(cluster.nodes.map(priceAt)).toEqual(cluster.nodes.map(() => 35))
+  })
+
+  test('sees the writes to a hot key that a section has not awaited', async () => {
+    const { cluster, n1, n2, n3 } = await started(3)
+    async function work(node: Node) {
+      for (const _ of upTo(100))
+        await node.lock('tea', () => void prices(node).set('tea', `${priceAt(node) + 1}`))
+    }
+    await cluster.complete(Promise.all([n1, n2, n3].map(work)))
+    await cluster.run(1000)
+    expect(priceAt(n1)).toBe(300)
+  })
+
+  test('sees the writes of a holder before the last one, which it has missed in a partition', async () => {
+    const { cluster, n1, n2, n3 } = await started(3)
+    cluster.partition(['n3'])
+    await cluster.complete(n1.lock('tea', () => raise(n1)))
+    await cluster.complete(n2.lock('tea', () => {}))
+    await cluster.run(60_000)
+    cluster.heal()
+    expect(await cluster.complete(n3.lock('tea', () => priceAt(n3)))).toBe(1)
+  })
+
+  test('learns of earlier holders from seats that have replaced theirs', async () => {
+    const { cluster, n1 } = await started(3)
+    await cluster.complete(n1.lock('tea', () => raise(n1)))
+    for (const old of cluster.nodes) {
+      await cluster.complete(cluster.start(`new-${old.name}`).ready())
+      await cluster.run(3000)
+      await cluster.complete(old.leave())
+    }
+    const node = cluster.node('new-n1')
+    const awaited = vi.spyOn(EarlierHolders.prototype, 'await')
+    const rows = vi.spyOn(Traces.prototype, 'rowsOf')
+    onTestFinished(() => void vi.restoreAllMocks())
+    await cluster.complete(node.lock('tea', () => {}))
+    expect(awaited).toHaveBeenCalled()
+    expect(rows.mock.results.at(-1)?.value).toMatchObject([{ trace: { name: 'n1' } }])
+  })
+
+  test.each(['lock', 'once'])(
+    'of a %s sees the resolved write of a killed holder, which only a third member has',
+    async (call) => {
+      const { cluster, n1, n3, sleep } = await started(5)
+      const hold = (node: Node, work: () => unknown): Promise<unknown> =>
+        call === 'lock'
+          ? node.lock('tea', work)
+          : node
+              .once('tea', work, { ttlMs: 60_000, wait: true })
+              .then((end) => end.ran && end.value)
+      const written = new Promise((resolve) => {
+        const work = async () => {
+          await sleep(100)
+          cluster.partition(['n1', 'n2'])
+          resolve(await raise(n1, { acks: 2 }))
+          await sleep(60_000)
+        }
+        hold(n1, work).catch(() => {})
+      })
+      await cluster.run(50)
+      const next = hold(n3, () => priceAt(n3))
+      await cluster.complete(written)
+      cluster.heal()
+      cluster.freeze('n2', 1500)
+      void prices(n3).set('other', '1')
+      cluster.kill('n1')
+      expect(await cluster.complete(next)).toBe(1)
+    },
+  )
+
+  test('that has waited for the job of another member reads its writes', async () => {
+    const { cluster } = await started(5)
+    async function migrate(node: Node) {
+      await node.once('migration', () => void raise(node), { ttlMs: 60_000, wait: true })
+      return priceAt(node)
+    }
+    expect(await cluster.complete(Promise.all(cluster.nodes.map(migrate)))).toEqual([1, 1, 1, 1, 1])
+  })
+
+  test('waits for no paused member that has not held the lock', async () => {
+    const { cluster, n1, n2 } = await started(5)
+    await cluster.complete(n1.lock('tea', () => raise(n1)))
+    await cluster.complete(n2.lock('tea', () => raise(n2)))
+    cluster.freeze('n3', 3000)
+    const fromMs = cluster.nowMs
+    for (const node of [n1, n2, n1]) await cluster.complete(node.lock('tea', () => raise(node)))
+    expect([priceAt(n1), cluster.nowMs - fromMs < 500]).toEqual([5, true])
+  })
+
+  test('does not begin without the writes of a living holder, and names the cause', async () => {
+    const { cluster, n1, n2 } = await started(3)
+    await cluster.complete(n2.lock('tea', () => {}))
+    const holding = n1.lock('tea', () => void raise(n1, { acks: 1 }))
+    await cluster.complete(holding.then(() => cluster.after(0, () => cluster.freeze('n1', 3000))))
+    const early = n2.lock('tea', () => priceAt(n2), { timeoutMs: 1000 })
+    await expect(cluster.complete(early)).rejects.toThrow('writes of an earlier holder')
+    expect(await cluster.complete(n2.lock('tea', () => priceAt(n2)))).toBe(1)
+  })
+})
