@@ -28,6 +28,7 @@ import { Joining } from './members/seed-joiner.ts'
 import { SeedSearch } from './members/seed-search.ts'
 import { Broadcasting } from './messaging/events/broadcasting.ts'
 import { Hub } from './messaging/events/hub.ts'
+import { Separation } from './messaging/events/separation.ts'
 import { JoinGate } from './messaging/messages/join-gate.ts'
 import { Messenger } from './messaging/messenger.ts'
 import { MESSAGE_LIMITS } from './network/links/limits.ts'
@@ -154,6 +155,11 @@ function addMessaging(parts: ReturnType<typeof addNetwork>) {
   links.listen(messenger)
   const reader = new Reader(machine, steady, selfName, links, messenger.slowMembers)
   messenger.gap.on((topics) => hub.emit({ kind: 'gap', atMs: reader.unixMs(), missed: 0, topics }))
+  const separation = new Separation({
+    ...parts,
+    joinedMs: () => readiness.joinedMs,
+    onGap: () => hub.emitPossibleGap(messenger.topics.subscribed()),
+  })
   const broadcasting = new Broadcasting({
     ...parts,
     reader,
@@ -173,7 +179,7 @@ function addMessaging(parts: ReturnType<typeof addNetwork>) {
   })
   joining.resolved.on((targets, extent) => founding.seedsResolved(targets, extent))
   readiness.require(contact, founding)
-  return { ...parts, messenger, reader, broadcasting, contact, founding }
+  return { ...parts, messenger, reader, broadcasting, separation, contact, founding }
 }
 
 function addSharing(parts: ReturnType<typeof addMessaging>) {
@@ -242,6 +248,7 @@ function inOrder(parts: ReturnType<typeof addSharing>): readonly Part[] {
     parts.broadcasting,
     messenger,
     messenger.slowMembers,
+    parts.separation,
     parts.contact,
     parts.founding,
     parts.joining,

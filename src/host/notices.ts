@@ -3,7 +3,7 @@
 import type { Notice } from '../core/index.ts'
 import type { Assembly } from './assembly.ts'
 import type { MemberChange } from './base/part.ts'
-import { memberEvent } from './messaging/events/node-events.ts'
+import { memberEvent, TRACE_EVENT } from './messaging/events/node-events.ts'
 
 export function passNotice(to: Assembly, notice: Notice): void {
   switch (notice.kind) {
@@ -19,11 +19,13 @@ export function passNotice(to: Assembly, notice: Notice): void {
     case 'obstacle':
       return to.readiness.obstacleChanged(notice.obstacle)
     case 'event':
+      if (notice.event.name !== TRACE_EVENT) to.separation.noteHistory()
       to.coordination.hear(notice)
       return afterWrites(to, notice, () => to.broadcasting.hear(notice))
     case 'topic-event':
       return afterWrites(to, notice, () => to.messenger.topics.hear(notice))
     case 'topic-events-missed':
+      to.separation.noteHistory()
       return to.messenger.topics.hear(notice)
     case 'events-missed':
       return to.hub.emit({ kind: 'gap', atMs: to.reader.unixMs(), missed: notice.missed })

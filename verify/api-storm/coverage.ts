@@ -20,6 +20,8 @@ const CASES_MIN = {
   'loss has a gap': 10,
   'gap has a cause': 30,
   'gap comes in time': 1,
+  // Few seeds leave one process alone for so long. The mutant `one-gap-in-a-cut` draws that each time.
+  'cut-off process gets gaps': 0,
   'subscribe resolves in time': 170,
   'event arrives': 2400,
   'event arrives in time': 2000,

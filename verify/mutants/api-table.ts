@@ -221,6 +221,15 @@ const rows: readonly Row[] = [
     replace: 'isOpen = true',
   },
   {
+    name: 'one-gap-in-a-cut',
+    situation: { workloads: ['events'], nodes: 2, faults: [['partition', 10_000, 70_000]] },
+    defect: 'reports only the first gap while it is cut off',
+    aim: 'time',
+    file: 'host/messaging/events/separation.ts',
+    find: 'this.#reportedMs = clock.now()',
+    replace: 'this.#reportedMs = clock.now() + 1e6',
+  },
+  {
     name: 'handlers-not-drained',
     situation: { workloads: ['requests'], faults: [['scale-down', 3000, 0]] },
     defect: 'leaves while handlers are at work',

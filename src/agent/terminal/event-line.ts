@@ -52,7 +52,7 @@ function detailOf(item: StreamItem): string {
     return `${visible(item.name)}  ${visible(item.text ?? '(too large to show)')}  (${visible(item.id)}, ${from})`
   }
   if (v.is(gap, item))
-    return `this reader has missed ${item.missed} events; read the member list again`
+    return `this reader has missed ${item.missed || 'an unknown number of'} events; read the member list again`
   if (v.is(skew, item)) {
     const seconds = Math.round(item.aheadMs / 1000)
     return `${visible(item.node)}  its clock is ${seconds} s ahead of ours, so its shared writes are delayed`

@@ -181,7 +181,7 @@ export type NodeEvent =
       readonly members: readonly string[]
     }
   /**
-   * Events are missing: this loop or the listeners were too slow, or this node was away until no member held them. Read `members()`
+   * Events are missing: this loop or the listeners were too slow, or this node is cut off, or was away until no member held them. Read `members()`
    * again, and clear caches that depend on events of the application. With `topics`, messages of these topics may be
    * missing instead. Their number is unknown, so `missed` is 0.
    */

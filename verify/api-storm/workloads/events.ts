@@ -1,6 +1,6 @@
 // Checks the row of `broadcast`, with events that fit a packet and events that members must fetch.
 
-import { KNOWN_MS } from '../outages.ts'
+import { KNOWN_MS, type Outage } from '../outages.ts'
 import { pick } from '../plan.ts'
 import { type Call, type MakeWorkload, NEVER, type Run, type World } from '../world.ts'
 import { Arrivals, textOf } from './arrivals.ts'
@@ -17,10 +17,13 @@ const BURST_EVENTS = 30
 /** Members that meet for the first time exchange only events up to this age. */
 const FIRST_CONTACT_MS = 30_000
 
+/** The longest time without a gap at a process that reaches nobody. */
+const CUT_OFF_MS = 31_000
+
 interface History {
   readonly world: World
   readonly arrivals: Arrivals
-  readonly gapMsByRun: Map<Run, number>
+  readonly gapsMsByRun: Map<Run, number[]>
   /** When a process first saw a name join. Members of the initial cluster have no entry for each other. */
   readonly metMsByPair: Map<string, number>
 }
@@ -29,10 +32,10 @@ export const events: MakeWorkload = (world, random) => {
   const history: History = {
     world,
     arrivals: new Arrivals(world),
-    gapMsByRun: new Map(),
+    gapsMsByRun: new Map(),
     metMsByPair: new Map(),
   }
-  const { arrivals, gapMsByRun, metMsByPair } = history
+  const { arrivals, gapsMsByRun, metMsByPair } = history
   /** Each event, with the processes that were in one cluster with its author by then. */
   const sent: { call: Call<unknown>; audience: readonly Run[] }[] = []
   const knows = (run: Run, other: Run) => run.node.members().some(({ name }) => name === other.name)
@@ -49,7 +52,7 @@ export const events: MakeWorkload = (world, random) => {
       })
       run.node.on('gap', ({ topics }) => {
         if (topics !== undefined) return
-        gapMsByRun.set(run, world.nowMs)
+        gapsMsByRun.set(run, [...(gapsMsByRun.get(run) ?? []), world.nowMs])
         world.count('gap in events')
       })
     },
@@ -73,7 +76,27 @@ export const events: MakeWorkload = (world, random) => {
       for (const { call, audience } of sent) {
         for (const run of world.runs) checkEvent(history, call, run, audience.includes(run))
       }
+      for (const outage of world.outages) checkCutOff(history, outage)
     },
+  }
+}
+
+/** A process that a partition leaves alone gets a gap every 30 s, unless the others end. */
+function checkCutOff({ world, gapsMsByRun }: History, outage: Outage): void {
+  const { kind, fromMs, toMs, separates } = outage
+  if (kind !== 'partition' || world.outagesIn(fromMs, toMs).length > 1) return
+  const present = world.runs.filter(({ startMs, exitMs }) => startMs < toMs && exitMs > fromMs)
+  const stays = (run: Run) => run.readyMs + KNOWN_MS < fromMs && run.stopMs > toMs
+  for (const run of present.filter(stays)) {
+    const others = present.filter((other) => other !== run)
+    if (!others.some(stays) || !others.every(({ name }) => separates(run.name, name))) continue
+    const limitMs = CUT_OFF_MS + world.slackMs
+    for (let atMs = fromMs; atMs + limitMs < toMs; ) {
+      const gapMs = gapsMsByRun.get(run)?.find((ms) => ms > atMs) ?? NEVER
+      const cause = { what: `the gap of the cut-off ${run.id}`, atMs }
+      world.checkTime('cut-off process gets gaps', cause, gapMs, limitMs)
+      atMs = gapMs
+    }
   }
 }
 
@@ -108,12 +131,12 @@ function checkArrival(world: World, call: Call<unknown>, run: Run, arrivedMs: nu
 }
 
 function checkMiss(history: History, call: Call<unknown>, run: Run, isAudience: boolean): void {
-  const { world, arrivals, gapMsByRun, metMsByPair } = history
+  const { world, arrivals, gapsMsByRun, metMsByPair } = history
   const hasMet = ({ name }: Run) =>
     (metMsByPair.get(`${run.id} ${name}`) ?? 0) < call.atMs + FIRST_CONTACT_MS
   const holder = arrivals.of(call).find((other) => other.stopMs === NEVER && hasMet(other))
   if (holder === undefined || !isAudience || run.stopMs < NEVER) return
-  const hasGap = (gapMsByRun.get(run) ?? -1) >= call.atMs
+  const hasGap = (gapsMsByRun.get(run)?.at(-1) ?? -1) >= call.atMs
   // Gossip gives a small event or an announcement up after 30 s. A payload must come however long it takes.
   const hasGivenUp = (run.node.metrics().events_missed_total ?? 0) > 0
   if (hasGap && (world.plan.hasTinyLimits || hasGivenUp)) return

@@ -137,8 +137,19 @@ export class Hub implements Part {
   }
 
   emit(event: NodeEvent): void {
-    if (this.#isLogged) this.#memberLog.event(event)
     if (event.kind === 'gap') this.#faults.count('gap', event.topics?.[0] ?? 'events')
+    this.#pass(event)
+  }
+
+  /** Emits a gap in events, and one in these topics. No loss is known, so they count as no fault. */
+  emitPossibleGap(topics: readonly string[]): void {
+    const gap = { kind: 'gap', atMs: this.#parts.unixMs(), missed: 0 } as const
+    this.#pass(gap)
+    if (topics.length > 0) this.#pass({ topics, ...gap })
+  }
+
+  #pass(event: NodeEvent): void {
+    if (this.#isLogged) this.#memberLog.event(event)
     for (const stream of this.#streams) stream.push(event)
     if (!this.#audienceByKind.has(event.kind)) return
     if (event.kind !== 'user') return this.#backlog.add(this.#fanoutOf(event.kind, event))

@@ -52,6 +52,11 @@ export class Gaps {
     return this.#promised.delete(topic)
   }
 
+  /** The promised topics, by the names that the application gave. */
+  names(): readonly string[] {
+    return Array.from(this.#promised.values(), ({ given }) => given)
+  }
+
   /** Whether a message from this time was promised. */
   covers(topic: string, atMs: Millis = NEVER): boolean {
     const promised = this.#promised.get(topic)

@@ -127,6 +127,8 @@ export class Peers {
   memberChanged(name: string, change: Change, view: MemberView | undefined): void {
     const { roles, publishers } = this.#parts
     const hasRestarted = roles.showsRestart(name, view)
+    // The marks are still those of the earlier run. After its failure or leave, nothing more is missing.
+    if (hasRestarted && change !== 'join' && change !== 'forget') publishers.reportIfUnheard(name)
     roles.memberChanged(name, view)
     if (hasRestarted) {
       publishers.markLost(name)

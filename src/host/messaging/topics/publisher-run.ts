@@ -42,6 +42,8 @@ export class PublisherRun {
   isActive = false
   /** The run cannot connect to this node, so it reports along the tree which messages this node has missed (detour.ts). */
   takesDetour = false
+  /** Whether it was ever open. Only then does its end cause a gap here. */
+  wasOpen = false
   readonly #parts: PublisherRunParts
   readonly #member: string
   readonly #openRoutes = new Set<'direct' | 'tree'>()
@@ -67,7 +69,7 @@ export class PublisherRun {
     this.hasPublished = true
     if (!byTree && !this.isActive) {
       this.isActive = true
-      this.#openRoutes.add('direct')
+      this.#open('direct')
     }
     // Two leaves cannot connect, so the direct predecessor will never come. The publisher reports that only to the leaves that it knows.
     if (sequence.isSwitch && byTree && !this.#parts.links.canReach(this.#member))
@@ -77,8 +79,8 @@ export class PublisherRun {
 
   batchArrived(isLast: boolean): void {
     this.hasPublished = true
+    this.#open('tree')
     if (isLast) return void this.#openRoutes.delete('tree')
-    this.#openRoutes.add('tree')
     // A repair can bring a batch after its author has gone. No change of the member would end the run then.
     if (!this.#isMemberLiving) this.#interrupt()
   }
@@ -86,7 +88,7 @@ export class PublisherRun {
   /** Handles an update that came in a session. */
   receiveUpdate({ wants, answers, positions, last }: Update): void {
     // It wants lists and has received ours, so it may send direct messages from now on.
-    if (answers && wants) this.#openRoutes.add('direct')
+    if (answers && wants) this.#open('direct')
     // `last` says nothing about the messages of an earlier session.
     if (last && !this.#owesPositions) this.#openRoutes.delete('direct')
     for (const position of positions) {
@@ -161,6 +163,11 @@ export class PublisherRun {
     }
     this.#openRoutes.clear()
     this.#interruption = undefined
+  }
+
+  #open(route: 'direct' | 'tree'): void {
+    this.wasOpen = true
+    this.#openRoutes.add(route)
   }
 
   get #isMemberLiving(): boolean {

@@ -72,10 +72,17 @@ export class RemotePublishers {
   memberChanged(name: string, change: Change, view: MemberView | undefined): void {
     if (change === 'forget') return this.#forget(name)
     if (change === 'join') this.#reportTimeBeforeJoin(name)
+    if (change === 'failed') this.reportIfUnheard(name)
     for (const run of this.#runsOf(name)) {
       run.hasPublished ||= this.#parts.roles.has(name, 'publishes')
       run.memberChanged(change, view?.hasCrashed === true)
     }
+  }
+
+  /** A process has failed or restarted. If it has published and nothing has arrived, any topic may lack its first messages. */
+  reportIfUnheard(name: string): void {
+    const { gaps, roles } = this.#parts
+    if (roles.has(name, 'publishes') && !this.#runsOf(name)[0]?.wasOpen) gaps.reportAll()
   }
 
   markLost(name: string): void {

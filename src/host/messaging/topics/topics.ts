@@ -114,6 +114,7 @@ export class Topics {
       ...parts,
       direct: this.#direct,
       tree: this.#treeSender,
+      tellWitnesses: () => witnesses.tellTwo(),
       ask: (member, topic) => this.#ask(member, topic, {}),
     })
     this.#subscriptions = new Subscriptions({
@@ -151,6 +152,11 @@ export class Topics {
       subscribers: (options) =>
         this.#subscriberCalls.run(() => this.#subscribers(opened.name, options)),
     }
+  }
+
+  /** The topics whose `subscribe` has resolved. */
+  subscribed(): readonly string[] {
+    return this.#gaps.names()
   }
 
   /** The wait of a relayed message for the subscriptions that are under way. */

@@ -72,6 +72,15 @@ export class Witnesses {
     return wasAnswering ? answered : undefined
   }
 
+  /** Sends it to only two of them, which pass it on if this process ends at once. */
+  tellTwo(): void {
+    const { commands, links, selfName } = this.#parts
+    const names = this.#of(selfName)
+      .filter((name) => links.canReach(name))
+      .slice(0, 2)
+    if (names.length > 0) commands.tell({ kind: 'send-meta', names, copies: 1 })
+  }
+
   /** False if the witnesses of a silent member rule a topic out. Asks those that have become responsive. */
   maySubscribe(peer: Peer, topic: string): boolean {
     const inquiry = this.#inquiryAbout(peer)
