@@ -14,8 +14,8 @@ COPY --from=build /opt/hearsay /opt/hearsay
 # A new Docker volume takes the owner of this folder.
 RUN mkdir /data && chown 10001:10001 /data
 USER 10001:10001
-# 7946 is for gossip, 7980 for the HTTP API.
-EXPOSE 7946/tcp 7946/udp 7980/tcp
+# 7946 is for gossip, 7980 for the HTTP API, and 9464 for HEARSAY_HTTP_METRICS.
+EXPOSE 7946/tcp 7946/udp 7980/tcp 9464/tcp
 # The agent handles SIGTERM itself, so it can be process 1.
 ENTRYPOINT ["hearsay"]
 CMD ["agent"]

@@ -22,6 +22,7 @@ export async function serveCrowd(members, keys = 0) {
   const { serveAgent } = await import('../dist/agent/index.js')
   const served = await serveAgent(
     keys === 0 ? await nodeAmong(members) : (await nodeHolding(keys, members)).node,
+    { tokenForReads: false },
   )
   const close = async () => {
     await served.close()

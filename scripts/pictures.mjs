@@ -137,7 +137,7 @@ async function takeDashboard() {
   const members = ['ann', 'bob', 'cat', 'dan', 'eve']
   for (const name of members) {
     const words = ['agent', '--dev', '--ui', '--name', name, '--label', 'pictures', '-o', 'json']
-    const line = JSON.parse(await start(words))
+    const line = JSON.parse(await start([...words, '--no-http-token-for-reads']))
     url ||= line.url
   }
   const page = await open(url, { viewport: { width: 1000, height: 800 } })

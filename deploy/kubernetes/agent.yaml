@@ -34,23 +34,21 @@ spec:
             - { name: HEARSAY_LABEL, value: shop }
             - { name: HEARSAY_JOIN, value: "dns:gossip" }
             - { name: HEARSAY_KEYRING_FILE, value: /run/secrets/gossip/keys }
-            # Probes come from outside the pod. All that is not a probe needs the token.
-            - { name: HEARSAY_HTTP, value: "0.0.0.0:7980" }
-            - { name: HEARSAY_INSECURE_HTTP, value: "true" }
+            - { name: HEARSAY_HTTP_METRICS, value: "0.0.0.0:9464" } # only probes and metrics
           ports:
             - { name: gossip-udp, containerPort: 7946, protocol: UDP }
             - { name: gossip-tcp, containerPort: 7946, protocol: TCP }
-            - { name: http, containerPort: 7980 }
+            - { name: metrics, containerPort: 9464 }
           startupProbe:
-            httpGet: { path: /v1/live, port: http }
+            httpGet: { path: /v1/live, port: metrics }
             periodSeconds: 2
             timeoutSeconds: 5
             failureThreshold: 60
           readinessProbe:
-            httpGet: { path: /v1/ready, port: http }
+            httpGet: { path: /v1/ready, port: metrics }
             periodSeconds: 2
           livenessProbe:
-            httpGet: { path: /v1/live, port: http }
+            httpGet: { path: /v1/live, port: metrics }
             timeoutSeconds: 5
           resources:
             requests: { cpu: 50m, memory: 128Mi }

@@ -104,7 +104,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.name }} blocks again and again for {{ $value | humanizeDuration }}, which delays its requests, messages, rate limits and locks."
-      # An open HTTP API is a choice, which needs --insecure-http. Probes and Prometheus use it.
+      # An open HTTP API is a choice, which needs --insecure-http.
       - alert: HearsayExposed
         expr: hearsay_exposed{how!="api-exposed"} == 1
         labels: { severity: critical }

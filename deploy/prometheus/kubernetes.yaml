@@ -28,4 +28,4 @@ spec:
     - from:
         - podSelector: { matchLabels: { app.kubernetes.io/name: prometheus } } # a label of your Prometheus
       ports:
-        - { port: http }
+        - { port: metrics }

@@ -7,14 +7,13 @@ rule_files:
 scrape_configs:
   - job_name: shop-agents
     metrics_path: /v1/metrics
-    authorization: { credentials_file: /run/secrets/hearsay/token }
     dns_sd_configs: # those of store.yaml and of agent.yaml; a name without pods does no harm
-      - { names: [hearsay-store, hearsay-agents], type: A, port: 7980 }
+      - { names: [hearsay-store, hearsay-agents], type: A, port: 9464 }
     relabel_configs:
       - &cluster { target_label: job, replacement: shop }
   - job_name: shop-application
     metrics_path: /metrics
     dns_sd_configs:
-      - { names: [shop-pods], type: A, port: 3000 }
+      - { names: [shop-pods], type: A, port: 9464 }
     relabel_configs:
       - *cluster

@@ -31,6 +31,7 @@ spec:
           env:
             - { name: HOST, value: 0.0.0.0 }
             - { name: PORT, value: "3000" }
+            - { name: METRICS_PORT, value: "9464" }
             # Only the agents: pods that found each other first would start without the stored values.
             - { name: HEARSAY_JOIN, value: "dns:hearsay-store" }
             - name: HEARSAY_KEY
@@ -39,6 +40,7 @@ spec:
               valueFrom: { secretKeyRef: { name: gossip, key: token, optional: true } }
           ports:
             - { name: http, containerPort: 3000 }
+            - { name: metrics, containerPort: 9464 }
             - { name: gossip-udp, containerPort: 7946, protocol: UDP }
             - { name: gossip-tcp, containerPort: 7946, protocol: TCP }
           startupProbe: # five minutes for a DNS cache, the shared values and a migration

@@ -10,7 +10,7 @@ import { runOnce } from 'hearsay/once'
 import { makeReport, migrate } from './jobs.mjs'
 
 const { HEARSAY_KEY = '', HEARSAY_JOIN = 'localhost', HEARSAY_TOKEN } = process.env
-const { HOST = 'localhost', PORT = '3000', REPORT_AT = '0 3 * * *' } = process.env
+const { HOST = 'localhost', PORT = '3000', METRICS_PORT, REPORT_AT = '0 3 * * *' } = process.env
 
 /** @param {AbortSignal} signal Ends the service, also during its start. */
 export async function serve(signal) {
@@ -23,7 +23,9 @@ export async function serve(signal) {
   const server = createShop(node)
   let schedule
   try {
-    await serveAgent(node, { server, token: HEARSAY_TOKEN, tokenForReads: true })
+    await serveAgent(node, { server, token: HEARSAY_TOKEN })
+    // The metrics name your jobs, locks and topics, so they have a port of their own.
+    if (METRICS_PORT) createServer(metrics(node)).listen(Number(METRICS_PORT), HOST).unref()
     // The limit outlasts a DNS cache, and a start with little CPU time.
     await node.state.ready({ required: true, timeoutMs: 150_000, signal })
     // Each process runs the tool, since only the database knows which steps it has.
@@ -51,7 +53,6 @@ function createShop(node) {
   const probes = new Map([
     ['/livez', liveness(node)],
     ['/readyz', readiness(node)],
-    ['/metrics', metrics(node)],
   ])
   const server = createServer(async (request, response) => {
     const { method, url = '' } = request

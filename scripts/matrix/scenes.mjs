@@ -41,7 +41,7 @@ function printing(...patterns) {
 async function healthChecks({ start, serves }) {
   start()
   for (const path of ['livez', 'readyz']) await serves(`http://localhost:8080/${path}`, /^/)
-  await serves('http://localhost:8080/metrics', /hearsay_members/)
+  await serves('http://localhost:9464/metrics', /hearsay_members/)
 }
 
 export const SCENES = {

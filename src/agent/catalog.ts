@@ -203,7 +203,7 @@ export const commandRows: readonly CommandRow[] = [
   {
     name: 'keygen',
     summary: 'print a new encryption key',
-    examples: ['hearsay keygen', '(umask 077; hearsay keygen > keys)'],
+    examples: ['hearsay keygen', 'hearsay keygen > keys'],
     flags: [
       {
         flags: '--bytes <n>',

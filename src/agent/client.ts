@@ -9,7 +9,6 @@ import { boundedBytes } from './bounded-read.ts'
 import { refusal, strangeAnswer, TimeoutError, unreachable } from './client-errors.ts'
 import { CommandError, codeOf, exits } from './contract.ts'
 import type { FoundAgent } from './find-agent.ts'
-import { isLoopback } from './http/loopback.ts'
 import { isReading, type Route } from './http/route.ts'
 import {
   type AnswerOf,
@@ -45,8 +44,6 @@ const HANGS_MS = 1000
 
 export class AgentClient {
   #found: FoundAgent
-  /** True once the agent has required the token for a read. */
-  #needsToken = false
   #hasChosen = false
   /** The first choice, if it was passed over although its process runs. */
   #hanging: FoundAgent | undefined
@@ -175,10 +172,8 @@ export class AgentClient {
     options: Sent,
   ): Promise<IncomingMessage> {
     const headers: Record<string, string> = {}
-    // Reads on loopback omit the token: another program may be listening on that port.
-    const isNeeded =
-      this.#needsToken || !isReading(route.scope) || !isLoopback(new URL(url).hostname)
-    if (token !== undefined && isNeeded) headers.Authorization = `Bearer ${token}`
+    // The sign of life omits the token: another program may be listening on that port.
+    if (token !== undefined && route !== routes.live) headers.Authorization = `Bearer ${token}`
     if (options.body !== undefined) headers['Content-Type'] = options.body.type
     const request = nodeHttp().request(new URL(options.path, url), {
       method: route.method,
@@ -187,11 +182,7 @@ export class AgentClient {
       signal: this.#signal,
     })
     request.end(options.body?.data)
-    const response = await responseOf(request, options.timeoutMs)
-    if (response.statusCode !== 401 || isNeeded || token === undefined) return response
-    response.resume()
-    this.#needsToken = true
-    return await this.#sendTo({ url, token }, route, options)
+    return await responseOf(request, options.timeoutMs)
   }
 }
 

@@ -51,6 +51,8 @@ export interface Sink {
   readonly writeBytes: (bytes: Uint8Array) => void
   /** Resolves when a slow reader has caught up; rejects if the signal aborts first. */
   readonly caughtUp: (signal: AbortSignal) => Promise<void>
+  /** If the output is a file, takes all rights from other users. */
+  readonly makePrivate?: () => void
   readonly isTerminal: boolean
   /** The present width in columns; 80 if unknown. */
   readonly columns: number

@@ -15,8 +15,8 @@ export interface ExposureFacts {
   readonly isKeyListed: boolean
   /** The HTTP API can be reached from other machines. */
   readonly isApiExposed: boolean
-  /** The API expects a proxy, and treats all requests through it as coming from this machine. */
-  readonly trustsProxy: boolean
+  /** Reads of the HTTP API from this machine need no token. */
+  readonly hasOpenReads: boolean
   /** The folder of state, if other users can write it. */
   readonly openDataFolder: string | undefined
 }
@@ -65,15 +65,15 @@ const rows = {
     find: warning,
     says: () =>
       'other machines can reach the HTTP API, and its token crosses the network unencrypted',
-    fix: 'listen on 127.0.0.1 behind a TLS proxy, with --http-token-for-reads',
+    fix: 'listen on 127.0.0.1 behind a TLS proxy; probes and Prometheus need only --http-metrics',
   },
-  'api-trusts-proxy': {
-    applies: ({ trustsProxy }) => trustsProxy,
+  'api-open-reads': {
+    applies: ({ hasOpenReads }) => hasOpenReads,
     check: 'http',
     find: warning,
     says: () =>
-      'the HTTP API serves a proxy (--http-name), and every client of the proxy can read without a token',
-    fix: 'restart with --http-token-for-reads',
+      'every user of this machine, and every visitor of a proxy on it, can read the HTTP API without the token',
+    fix: 'remove --no-http-token-for-reads, or tokenForReads: false',
   },
   'data-folder-open': {
     applies: ({ openDataFolder }) => openDataFolder !== undefined,
@@ -99,9 +99,9 @@ export function encryptionOf(node: Pick<Node, 'config'>) {
 }
 
 /** Exposure facts that the node itself cannot know. */
-export type HostExposure = Pick<ExposureFacts, 'isKeyListed' | 'isApiExposed' | 'trustsProxy'>
+export type HostExposure = Pick<ExposureFacts, 'isKeyListed' | 'isApiExposed' | 'hasOpenReads'>
 
-const NOT_OPEN: HostExposure = { isKeyListed: false, isApiExposed: false, trustsProxy: false }
+const NOT_OPEN: HostExposure = { isKeyListed: false, isApiExposed: false, hasOpenReads: false }
 
 /** Collects the facts about a node, and adds those of the agent around it. */
 export function exposureFactsOf(node: Node, host = NOT_OPEN): ExposureFacts {

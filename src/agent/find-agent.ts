@@ -116,7 +116,7 @@ function tokenOf(entry: AgentEntry | undefined, { env, platform }: Search): stri
   try {
     return readToken(entry.tokenFile, platform)
   } catch {
-    // Most reads work without a token, and the agent explains why it refuses other requests.
+    // The agent explains why it refuses a request without a token.
     return undefined
   }
 }

@@ -16,6 +16,7 @@ import { mount } from './http/mount.ts'
 import { NodeSide } from './http/node-side.ts'
 import { pagesOf } from './http/pages.ts'
 import { startServer } from './http/server.ts'
+import { linkOf } from './http/sessions.ts'
 import { configRowsOf } from './lifecycle/config-rows.ts'
 import { enterAgent } from './settings/agent-entries.ts'
 
@@ -25,9 +26,9 @@ export interface ServeOptions {
   readonly server?: Server | undefined
   /** `/hearsay/` by default. */
   readonly path?: string | undefined
-  /** Token for browsers on other machines. By default a new one, which commands here find. */
+  /** The token that all requests but probes need. By default a new one, which commands here find. */
   readonly token?: string | undefined
-  /** Reads from this machine need the token, too. Set it behind a proxy that runs here. */
+  /** False lets all users of this machine, and all visitors of a proxy on it, read without the token. Default true. */
   readonly tokenForReads?: boolean | undefined
   /** Browsers that have sent the token may change things. */
   readonly write?: boolean | undefined
@@ -37,7 +38,9 @@ export interface ServeOptions {
 export interface Served {
   /** Address of the dashboard and the HTTP API on this machine. */
   readonly url: string
-  /** The token that changes and remote readers need. */
+  /** Opens the dashboard without a question. It contains the token, so keep it out of logs. */
+  readonly link: string
+  /** The token that reads and changes need. */
   readonly token: string
   /** Stops serving; it also ends with the node. */
   readonly close: () => Promise<void>
@@ -51,7 +54,8 @@ const TOKEN = /^[A-Za-z0-9_-]{16,256}$/
  * port of this machine is free. It does not keep the process running.
  */
 export async function serveAgent(node: Node, options: ServeOptions = {}): Promise<Served> {
-  const { server, path = PATH, write = false, tokenForReads } = options
+  const { server, path = PATH, write = false } = options
+  const openRead = options.tokenForReads === false
   const token = options.token ?? randomBytes(32).toString('base64url')
   check(path, token)
   checkNode(node, 'config')
@@ -70,8 +74,9 @@ export async function serveAgent(node: Node, options: ServeOptions = {}): Promis
     leave: () => void node.leave().catch(onError),
     logTrouble: () => ({ lostLines: 0, failure: undefined }),
     signal: ending.signal,
+    exposure: { isKeyListed: false, isApiExposed: false, hasOpenReads: openRead },
   })
-  const shared = { agent, token, pages, pagesMayWrite: write, tokenForReads, onError }
+  const shared = { agent, token, pages, pagesMayWrite: write, openRead, onError }
   const own = { host: '127.0.0.1', port: DEFAULT_HTTP_PORT, fallForward: true, hostNames: [] }
   const running = await startServer({ ...shared, ...own }).catch((error: unknown) => {
     ending.abort()
@@ -90,7 +95,7 @@ export async function serveAgent(node: Node, options: ServeOptions = {}): Promis
     await running.close()
   }
   node.closed.then(close, onError)
-  return { url: `${running.url}/`, token, close }
+  return { url: `${running.url}/`, link: linkOf(running.url, token), token, close }
 }
 
 function check(path: string, token: string): void {

@@ -65,12 +65,17 @@ function processIo(clock: { now: () => number; wallOffset: () => number }): Io {
   }
 }
 
-function sinkOf(stream: NodeJS.WriteStream): Sink {
+function sinkOf(stream: NodeJS.WriteStream & { readonly fd: number }): Sink {
   return {
     write: (text) => void stream.write(text),
     writeBytes: (bytes) => void stream.write(bytes),
     caughtUp: async (signal) => {
       if (stream.writableNeedDrain) await once(stream, 'drain', { signal })
+    },
+    makePrivate: () => {
+      const { fchmodSync, fstatSync } = process.getBuiltinModule('node:fs')
+      if (process.platform !== 'win32' && fstatSync(stream.fd).isFile())
+        fchmodSync(stream.fd, 0o600)
     },
     isTerminal: stream.isTTY === true,
     // Read the size each time, since a terminal can be resized; 0 means that it is unknown.

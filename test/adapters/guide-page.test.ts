@@ -59,10 +59,10 @@ test('the shutdown answers its last requests, and another process repeats its re
 
 test('Fastify answers health checks and metrics', async () => {
   const url = await (await start('fastify.mjs')).prints(/(http:\S+)\n/)
-  const ask = async (path: string) => {
-    const answer = await fetch(`${url}/${path}`)
+  const ask = async (path: string, base = url) => {
+    const answer = await fetch(`${base}/${path}`)
     return `${answer.status} ${answer.headers.get('content-type')} ${await answer.text()}`
   }
   for (const path of ['livez', 'readyz']) expect(await ask(path)).toMatch(/^200 .* ok$/)
-  expect(await ask('metrics')).toMatch(/^200 text\/plain.* # HELP /)
+  expect(await ask('metrics', 'http://localhost:9464')).toMatch(/^200 text\/plain.* # HELP /)
 })

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import { type RunningAgent, startAgent } from './support/running-agent.ts'
 
 const ask = async (agent: RunningAgent, path: string): Promise<unknown> =>
-  await (await fetch(new URL(path, agent.url))).json()
+  await (await agent.read(path)).json()
 
 test('a suspicion stays open until the member refutes it or fails', async () => {
   await using agent = await startAgent()
@@ -56,7 +56,7 @@ test('a stream can begin with the latest events', async () => {
     })
     agent.world.tell('member-join', name)
   }
-  const response = await fetch(new URL('/v1/events?last=2', agent.url))
+  const response = await agent.read('/v1/events?last=2')
   let text = ''
   for await (const chunk of response.body ?? []) {
     text += Buffer.from(chunk).toString()

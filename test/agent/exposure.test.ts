@@ -10,6 +10,7 @@ import {
   isListed,
   openFolder,
 } from '../../src/agent/exposure.ts'
+import { routes } from '../../src/agent/http/routes.ts'
 import { HAS_FILE_MODES } from '../systems.ts'
 import { startAgent } from './support/running-agent.ts'
 import { inFolder } from './support/terminal.ts'
@@ -20,7 +21,7 @@ const closed: ExposureFacts = {
   sendsPlaintext: false,
   isKeyListed: false,
   isApiExposed: false,
-  trustsProxy: false,
+  hasOpenReads: false,
   openDataFolder: undefined,
 }
 
@@ -34,7 +35,7 @@ test.each<[string, Partial<ExposureFacts>]>([
   ['plaintext-sent', { sendsPlaintext: true }],
   ['key-listed', { isKeyListed: true }],
   ['api-exposed', { isApiExposed: true }],
-  ['api-trusts-proxy', { trustsProxy: true }],
+  ['api-open-reads', { hasOpenReads: true }],
   ['data-folder-open', { openDataFolder: '/data' }],
 ])('the finding "%s" has a fix', (name, facts) => {
   expect(exposuresOf({ ...closed, ...facts })).toEqual([name])
@@ -69,28 +70,58 @@ test.runIf(HAS_FILE_MODES)('a folder that others can write is open', async () =>
   })
 })
 
-describe('--http-token-for-reads', () => {
-  test('rejects reads from this machine without the token; commands send it', async () => {
-    await using agent = await startAgent(['--http-token-for-reads'])
-    const Authorization = `Bearer ${agent.token}`
-    const status = async (path: string, headers = {}) =>
-      (await fetch(agent.url + path, { headers })).status
-    for (const path of ['/v1/members', '/v1/metrics', '/v1/events', '/v1/info']) {
-      expect([path, await status(path)]).toEqual([path, 401])
-    }
-    expect(await status('/v1/members', { Authorization })).toBe(200)
+describe('the HTTP API', () => {
+  const reads = Object.values(routes).filter(({ scope }) => scope === 'read')
+
+  test('refuses every read without the token, also from this machine; commands send it', async () => {
+    await using agent = await startAgent()
+    const answers = await Promise.all(reads.map(({ path }) => fetch(agent.url + path)))
+    // Many requests without the token are also slowed down.
+    for (const { status } of answers) expect([401, 429]).toContain(status)
+    expect((await agent.read('/v1/members')).status).toBe(200)
     expect((await agent.ask('members')).exit).toBe(0)
   })
 
-  test('is recommended if the API serves a proxy', async () => {
-    await using agent = await startAgent(['--http-name', 'gossip.example'])
+  test('tells a probe only the status', async () => {
+    await using agent = await startAgent()
+    const ask = async (path: string, headers = {}) =>
+      await (await fetch(agent.url + path, { headers })).json()
+    const probe = { apiVersion: 'hearsay/v1', kind: 'Probe', status: 'ok' }
+    expect([await ask('/v1/live'), await ask('/v1/ready')]).toEqual([probe, probe])
+    for (const headers of [{}, { Authorization: 'Bearer wrong' }])
+      expect(await ask('/v1/health', headers)).toEqual({ ...probe, kind: 'Health', ready: true })
+    expect(await (await agent.read('/v1/health')).json()).toMatchObject({ name: 'ann' })
+  })
+
+  test('opens reads with --no-http-token-for-reads, which doctor and the metrics name', async () => {
+    await using agent = await startAgent(['--no-http-token-for-reads'])
     expect(await (await fetch(`${agent.url}/v1/health`)).json()).toMatchObject({
-      exposed: ['api-trusts-proxy'],
+      exposed: ['api-open-reads'],
     })
     const metrics = await (await fetch(`${agent.url}/v1/metrics`)).text()
-    expect(metrics).toContain('hearsay_exposed{how="api-trusts-proxy"} 1')
+    expect(metrics).toContain('hearsay_exposed{how="api-open-reads"} 1')
     expect(metrics).toContain('hearsay_exposed{how="plaintext-accepted"} 0')
-    const { out } = await agent.ask('doctor -o json')
-    expect(out).toContain('restart with --http-token-for-reads')
+    expect((await agent.ask('doctor')).out).toContain('remove --no-http-token-for-reads')
+  })
+
+  test('serves only probes and metrics at --http-metrics, which doctor notes', async () => {
+    await using agent = await startAgent(['--http-metrics', '127.0.0.1:0'])
+    const [, port] = /port (\d+) serves the metrics/.exec((await agent.ask('doctor')).out) ?? []
+    const served: string[] = []
+    for (const { method, path } of Object.values(routes)) {
+      const headers = { 'Content-Type': 'application/json' }
+      const { status } = await fetch(`http://127.0.0.1:${port}${path}`, { method, headers })
+      if (status !== 404) served.push(`${path} ${status}`)
+    }
+    expect(served).toEqual(['/v1/live 200', '/v1/ready 200', '/v1/metrics 200'])
+  })
+
+  test('keeps the link with the token, and payloads, out of the log', async () => {
+    await using agent = await startAgent(['--ui', '--log-format', 'text'])
+    expect(agent.terminal.log).toContain(`${agent.url}/`)
+    expect(agent.terminal.log).not.toContain(agent.token)
+    await agent.ask('event signed-up horse')
+    await agent.terminal.until(({ log }) => log.includes('signed-up'))
+    expect(agent.terminal.log).not.toContain('horse')
   })
 })

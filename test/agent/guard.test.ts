@@ -258,7 +258,7 @@ describe('invalid HTTP', () => {
     await ask(agent, 'GET', '/v1/health')
     socket.resetAndDestroy()
     for (let i = 0; i < 3; i++) await ask(agent, 'GET', '/v1/health')
-    expect((await ask(agent, 'GET', '/v1/state/own/keys/k')).status).toBe(404)
+    expect((await agent.read('/v1/state/own/keys/k')).status).toBe(404)
     expect(agent.terminal.log).not.toContain('HTTP API')
   })
 
@@ -278,8 +278,8 @@ describe('invalid HTTP', () => {
   test('a HEAD request for an event stream does not use up a place', async () => {
     await using agent = await startAgent()
     for (let i = 0; i < 33; i++) {
-      const { status, headers } = await ask(agent, 'HEAD', '/v1/events')
-      expect([status, headers['content-type']]).toEqual([200, 'text/event-stream'])
+      const { status, headers } = await agent.read('/v1/events', { method: 'HEAD' })
+      expect([status, headers.get('content-type')]).toEqual([200, 'text/event-stream'])
     }
     const place = { url: agent.url, token: agent.token, foundBy: 'flag' } as const
     const client = new AgentClient(place, { timeoutMs: 5000, signal: new AbortController().signal })

@@ -26,6 +26,7 @@ async function start(address?: string) {
   const place = { host: address ?? '0.0.0.0', port: 0, fallForward: false, hostNames: [] }
   const server = await startServer({
     agent: side,
+    openRead: false,
     token: TOKEN,
     onError: () => undefined,
     ...place,

@@ -70,7 +70,7 @@ test('shared values reach the other agent, and the metrics count them', async ()
     expect(Buffer.from((await bob.ask('kv get limit')).bytes).toString()).toBe('100')
     expect((await ann.ask('kv incr hits 2')).out).toBe('2\n')
     expect((await bob.ask('kv set role api --own')).exit).toBe(0)
-    const metrics = await (await fetch(`${ann.url()}/v1/metrics`)).text()
+    const metrics = await ann.metrics()
     // There is no disk here, so no gauge of one; counters are there before they count.
     const shown = [...metrics.matchAll(/^# TYPE hearsay_(\w+)/gm)].map(([, name]) => name)
     const described = [...metricWords.keys()].filter((name) => name !== 'disk_failing')

@@ -155,7 +155,7 @@ test('checks returns findings', async () => {
 test('metrics count members by status, and contain no member names', async () => {
   await using agent = await startAmongOthers()
   agent.world.counters = { hearsay_packets_sent_total: 12, 'bad name{x="y"}': 1, health_score: 2 }
-  const response = await fetch(`${agent.url}/v1/metrics`)
+  const response = await agent.read('/v1/metrics')
   const text = await response.text()
   expect(response.headers.get('content-type')).toContain('text/plain')
   expect(text).toContain('hearsay_members{state="failed"} 1')
@@ -205,15 +205,16 @@ test('the client sends the token only with requests that need it', async () => {
   const port = typeof address === 'object' ? address?.port : 0
   const place = { url: `http://127.0.0.1:${port}`, token: 'secret', foundBy: 'flag' } as const
   const client = new AgentClient(place, { timeoutMs: 5000, signal: new AbortController().signal })
+  await expect(client.ask('live')).rejects.toThrow('503')
   await expect(client.ask('members')).rejects.toThrow('503')
   await expect(client.ask('leave')).rejects.toThrow('503')
   server.close()
-  expect(seen).toEqual(['GET none', 'POST Bearer secret'])
+  expect(seen).toEqual(['GET none', 'GET Bearer secret', 'POST Bearer secret'])
 })
 
 test('a list in a query may have spaces and a last comma', async () => {
   await using agent = await startAmongOthers()
-  const answer = await fetch(`${agent.url}/v1/members?status=left, failed,`)
+  const answer = await agent.read('/v1/members?status=left, failed,')
   const statuses = (await answer.text()).match(/(?<="status":")\w+/g)
   expect(new Set(statuses)).toEqual(new Set(['left', 'failed']))
 })

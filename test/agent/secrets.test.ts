@@ -70,6 +70,16 @@ test.each([[['--key', key]], [[`--key=${key}`]]])(
   },
 )
 
+test('the error for a configuration file in Latin-1 does not blame its path', async () => {
+  await inFolder(async (folder) => {
+    const file = join(folder, 'agent.json')
+    writeFileSync(file, Buffer.from('{"label":"caf\u00e9"}', 'latin1'))
+    const { err } = await runWords(['agent', '--config', file], new FakeWorld())
+    expect(err).toContain('save the file as UTF-8')
+    expect(err).not.toContain('check the path')
+  })
+})
+
 test('an empty variable does not hide the key of another source', async () => {
   await inFolder(async (folder) => {
     const file = join(folder, 'keys')

@@ -44,6 +44,7 @@ async function application(): Promise<{ readonly server: Server; readonly url: s
   return { server, url: `http://127.0.0.1:${(server.address() as AddressInfo).port}` }
 }
 
+const bearing = (token: string) => ({ headers: { Authorization: `Bearer ${token}` } })
 const entries = () => runningAgents(stateFolder(process.env, process.platform), process.platform)
 
 test('commands find every node that the process serves, until it stops', async () => {
@@ -56,21 +57,30 @@ test('commands find every node that the process serves, until it stops', async (
 
 test('the dashboard uses only one path of the application', async () => {
   const { server, url } = await application()
-  await serve('api-1', { server })
+  const { token } = await serve('api-1', { server })
   const texts = ['/', '/hearsay-of-mine', '/v1/members'].map(async (path) => {
     return await (await fetch(url + path)).text()
   })
   expect(new Set(await Promise.all(texts))).toEqual(new Set(['the application']))
-  const members = await fetch(`${url}/hearsay/v1/members`)
+  const members = await fetch(`${url}/hearsay/v1/members`, bearing(token))
   expect(await members.json()).toMatchObject({ kind: 'MemberList', seenBy: 'api-1' })
   expect((await fetch(`${url}/hearsay`, { redirect: 'manual' })).headers.get('location')).toBe(
     '/hearsay/',
   )
 })
 
-test('requests through a proxy need the token, even to read', async () => {
+test('reads need the token on both servers, which the link carries', async () => {
   const { server, url } = await application()
-  const { token } = await serve('api-1', { server })
+  const served = await serve('api-1', { server })
+  for (const base of [`${url}/hearsay/`, served.url])
+    expect((await fetch(`${base}v1/members`)).status).toBe(401)
+  expect(served.link).toBe(`${served.url}#token=${served.token}`)
+})
+
+test('tokenForReads: false opens reads, except through a visible proxy, and doctor names it', async () => {
+  const { server, url } = await application()
+  const { token } = await serve('api-1', { server, tokenForReads: false })
+  expect(await (await fetch(`${url}/hearsay/v1/checks`)).text()).toContain('without the token')
   const ask = async (headers: Readonly<Record<string, string>>) =>
     (await fetch(`${url}/hearsay/v1/members`, { headers })).status
   const proxied = { 'X-Forwarded-For': '203.0.113.9' }
@@ -137,8 +147,10 @@ test('the API reports a leave that the application has begun', async () => {
 
 test('an open event stream does not keep the server of the application from closing', async () => {
   const { server, url } = await application()
-  await serve('api-1', { server })
-  const stream = (await fetch(`${url}/hearsay/v1/events`)).text().catch(() => 'ended')
+  const { token } = await serve('api-1', { server })
+  const stream = (await fetch(`${url}/hearsay/v1/events`, bearing(token)))
+    .text()
+    .catch(() => 'ended')
   await new Promise((resolve) => server.close(resolve))
   expect(await stream).toBe('ended')
 })

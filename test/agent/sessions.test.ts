@@ -24,8 +24,15 @@ test('the cookie is hidden from scripts and other sites, and does not hold the t
   const answer = await open(agent, agent.token)
   const cookie = answer.headers.get('set-cookie')
   expect(answer.status).toBe(204)
-  expect(cookie).toMatch(/; Path=\/; HttpOnly; SameSite=Strict$/)
+  expect(cookie).toMatch(/^hearsay-\d+=[\w-]+; HttpOnly; SameSite=Strict$/)
   expect(cookie).not.toContain(agent.token)
+})
+
+test('the cookie of a new token replaces the old one of its port, and no other', () => {
+  const nameOf = (token: string, host: string) =>
+    new Sessions({ token, mayWrite: false }).cookie(host).split('=')[0]
+  expect(nameOf('new', 'localhost:7980')).toBe(nameOf('old', 'localhost:7980'))
+  expect(nameOf('old', 'localhost:7981')).not.toBe(nameOf('old', 'localhost:7980'))
 })
 
 test('a wrong token opens no session', async () => {
@@ -53,7 +60,7 @@ describe('a browser with the cookie', () => {
 
   test('can read if reads need the token', () => {
     const sessions = new Sessions({ token: 'secret', mayWrite: false })
-    const cookie = sessions.cookie().split(';')[0]
+    const cookie = sessions.cookie('localhost:7980').split(';')[0]
     const admits = (header: string | undefined) => sessions.admits(header, 'read')
     expect(admits(`theme=dark; ${cookie}`)).toBe(true)
     expect(

@@ -33,7 +33,7 @@ test.each([
   ['HEARSAY_TAGS', 'role = api,eq=a=b\r', { role: 'api', eq: 'a=b' }],
   ['HEARSAY_TAGS', '{"role":"api"}', { role: 'api' }],
 ])('%s=%j is read as intended', async (name, text, value) => {
-  expect((await check({ [name]: text })).values).toEqual([value])
+  expect((await check({ HEARSAY_KEY: key, [name]: text })).values).toEqual([value])
 })
 
 // A label and a folder of that name may be in use: without the quotes it would be another cluster.

@@ -58,7 +58,7 @@ test('kv stats prints the amount of state', async () => {
 })
 
 async function read(agent: RunningAgent, path: string) {
-  return JSON.parse(await (await fetch(`${agent.url}/v1/state/${path}`)).text())
+  return JSON.parse(await (await agent.read(`/v1/state/${path}`)).text())
 }
 
 describe('a long list', () => {

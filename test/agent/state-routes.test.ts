@@ -21,7 +21,7 @@ async function put(
 
 async function get(agent: RunningAgent, path: string, accept?: string): Promise<Response> {
   const headers: Record<string, string> = accept === undefined ? {} : { Accept: accept }
-  return await fetch(`${agent.url}/v1/state/${path}`, { headers })
+  return await agent.read(`/v1/state/${path}`, { headers })
 }
 
 const codeOf = async (response: Response) => {
@@ -206,7 +206,7 @@ describe('the watch', () => {
       await body?.cancel()
       expect(status).toBe(queries.indexOf(query) < 2 ? 200 : 400)
       const url = `${agent.url}/v1/state/watch?${query}`
-      const head = await fetch(url, { method: 'HEAD' })
+      const head = await agent.read(url, { method: 'HEAD' })
       const type = headers.get('content-type')
       expect([query, head.status, head.headers.get('content-type')]).toEqual([query, status, type])
     }
@@ -441,7 +441,7 @@ class Watching implements AsyncDisposable {
 
   static async of(agent: RunningAgent, query: string, lastId?: string): Promise<Watching> {
     const headers: Record<string, string> = lastId === undefined ? {} : { 'Last-Event-ID': lastId }
-    const answer = await fetch(`${agent.url}/v1/state/watch?${query}`, { headers })
+    const answer = await agent.read(`/v1/state/watch?${query}`, { headers })
     expect(answer.status).toBe(200)
     if (answer.body === null) throw new Error('no body')
     return new Watching(answer.body.pipeThrough(new TextDecoderStream()).getReader())

@@ -4,8 +4,8 @@
 import { describe, expect, test } from 'vitest'
 import { type RunningAgent, startAmongOthers } from './support/running-agent.ts'
 
-const get = async ({ url }: RunningAgent, path: string): Promise<Response> =>
-  await fetch(`${url}/v1/state/${path}`, { headers: { Accept: 'application/json' } })
+const get = async ({ read }: RunningAgent, path: string): Promise<Response> =>
+  await read(`/v1/state/${path}`, { headers: { Accept: 'application/json' } })
 
 describe('synchronization before a read', () => {
   test.each([

@@ -70,7 +70,7 @@ describe('a real server', () => {
     const socket = open(agent)
     socket.write(ask(agent, '/v1/members').repeat(300))
     await once(socket.resume(), 'close')
-    const metrics = await (await fetch(`${agent.url}/v1/metrics`)).text()
+    const metrics = await (await agent.read('/v1/metrics')).text()
     expect(metrics).toContain('hearsay_http_dropped_total 1\n')
     expect(agent.terminal.log).toContain('too many requests were waiting')
   })
@@ -88,7 +88,7 @@ describe('a real server', () => {
     const statuses: number[] = []
     for (let i = 0; i < 60; i++) {
       const path = i % 2 === 0 ? '/v1/views' : '/v1/state/own/keys?sync=1'
-      const answer = await fetch(agent.url + path)
+      const answer = await agent.read(path)
       await answer.text()
       statuses.push(answer.status)
     }
@@ -102,7 +102,7 @@ describe('a real server', () => {
       const statuses: number[] = []
       // The limit refills meanwhile, so a slow machine needs more requests to reach it.
       while (statuses.length < 300 && statuses.at(-1) !== 429) {
-        const answer = await fetch(agent.url + path)
+        const answer = await agent.read(path)
         await answer.text()
         statuses.push(answer.status)
       }
@@ -137,8 +137,8 @@ function open({ url }: RunningAgent): Socket {
   return connect({ host: hostname, port: Number(port) }).on('error', () => undefined)
 }
 
-function ask({ url }: RunningAgent, path: string): string {
-  return `GET ${path} HTTP/1.1\r\nHost: ${new URL(url).host}\r\n\r\n`
+function ask({ url, token }: RunningAgent, path: string): string {
+  return `GET ${path} HTTP/1.1\r\nHost: ${new URL(url).host}\r\nAuthorization: Bearer ${token}\r\n\r\n`
 }
 
 async function readUntil(socket: Socket, wanted: string): Promise<string> {

@@ -2,7 +2,15 @@
 // stand for `kubectl` and `docker`: they note each call, and use folders as volumes.
 
 import { spawnSync } from 'node:child_process'
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest'
@@ -47,7 +55,8 @@ function runBlock(holding: string, given: { local: Buffer; volume: Buffer; arriv
   const { status, stdout } = spawnSync('sh', ['-c', `${STAND_INS}\n${code}`], { cwd: folder, env })
   const calls = existsSync(join(folder, 'calls')) ? readFileSync(join(folder, 'calls'), 'utf8') : ''
   const files = { local: readFileSync(local), volume: readFileSync(volume) }
-  return { status, out: String(stdout), calls, ...files }
+  const modes = [local, volume].map((file) => statSync(file).mode & 0o777)
+  return { modes, status, out: String(stdout), calls, ...files }
 }
 
 describe.runIf(HAS_UNIX_SHELL).each([
@@ -60,6 +69,7 @@ describe.runIf(HAS_UNIX_SHELL).each([
     const out = expect.stringContaining('200 shared values')
     const result = runBlock(backup, { local: OLD, volume: whole })
     expect(result).toMatchObject({ status: 0, out, local: whole })
+    expect(result.modes[0]).toBe(0o600)
   })
 
   test('a damaged copy does not replace the earlier backup', () => {
@@ -74,6 +84,7 @@ describe.runIf(HAS_UNIX_SHELL).each([
       volume: whole,
       calls: expect.stringMatching(DELETION),
     })
+    expect(result.modes[1]).toBe(0o600)
   })
 
   test('a damaged backup stops the restore before it stops a member', () => {

@@ -71,7 +71,7 @@ test('every metric of a running agent has a description: write one in src/agent/
     const address = `127.0.0.1:${await freePorts(1, OWN_PORTS)}`
     const words = ['--join', address, '--data-dir', join(folder, 'data')]
     const agent = await start('ann', address, folder, words)
-    const text = await (await fetch(`${agent.url()}/v1/metrics`)).text()
+    const text = await agent.metrics()
     await agent.stop()
     const names = [...text.matchAll(/^# TYPE hearsay_(\w+)/gm)].map(([, name = '']) => name)
     expect(names).toContain('disk_failing')

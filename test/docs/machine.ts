@@ -63,7 +63,16 @@ export class Terminal {
     }
     this.ended = program({
       modules: { ...machine.modules, hearsay: { ...hearsay, createNode } },
-      process: { pid, env, argv: [], once: on, on, exit: () => {}, stdin: { on } },
+      process: {
+        pid,
+        env,
+        argv: [],
+        once: on,
+        on,
+        exit: () => {},
+        stdin: { on },
+        stdout: { isTTY: true },
+      },
       console: { log: (...values: readonly unknown[]) => this.#print(values) },
     })
     this.ended.catch(() => this.#wake())

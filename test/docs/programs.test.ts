@@ -179,10 +179,11 @@ describe('the guide', () => {
     await terminal.ended
     const statusOf = async (path: string) =>
       (await fetch(`${await urlOf(servers[0])}/${path}`)).status
-    expect(await Promise.all(['livez', 'readyz', 'metrics'].map(statusOf))).toEqual([200, 200, 200])
+    expect(await Promise.all(['livez', 'readyz'].map(statusOf))).toEqual([200, 200])
+    expect(await (await fetch(`${await urlOf(servers[1])}/metrics`)).text()).toContain('# HELP')
     await terminal.crash()
     expect(await statusOf('livez')).toBe(503)
-    servers[0]?.close()
+    for (const server of servers) server.close()
   })
 })
 
@@ -200,7 +201,7 @@ describe('examples of other pages that start a node', () => {
   const hasOwnTests = /^README|^docs\/guide\/|health-checks|several-applications/
   const startsNode = ({ page: path, code }: Block) =>
     /^import .*createNode.* from 'hearsay'$/m.test(code) && !hasOwnTests.test(path)
-  const serveAgent = async () => ({ url: 'http://127.0.0.1:7980/' })
+  const serveAgent = async () => ({ link: 'http://127.0.0.1:7980/#token=secret' })
 
   test.each(examples().filter(startsNode))('$page:$line runs', async (example) => {
     const env = { HEARSAY_KEY: Buffer.alloc(32, 7).toString('base64') }

@@ -2,12 +2,12 @@
 // It leaves out the installation, the tests and the thousand members, which have checks of their own.
 
 import { execFile } from 'node:child_process'
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { mkdirSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, test } from 'vitest'
 import { programOf, root } from '../docs/pages.ts'
-import { stateIn } from '../systems.ts'
+import { HAS_FILE_MODES, stateIn } from '../systems.ts'
 import { Example } from './support/example.ts'
 
 /** Inside the repository, where programs find hearsay by its name. */
@@ -22,6 +22,13 @@ async function hearsay(...words: string[]): Promise<string> {
   const options = { cwd, env: { ...process.env, ...env } }
   return (await promisify(execFile)('node', [MAIN, ...words], options)).stdout
 }
+
+test.runIf(HAS_FILE_MODES)('keygen makes the file private that receives its key', async () => {
+  mkdirSync(cwd, { recursive: true })
+  const command = `umask 022; rm -f keys; node ${MAIN} keygen > keys`
+  await promisify(execFile)('sh', ['-ec', command], { cwd })
+  expect(statSync(join(cwd, 'keys')).mode & 0o777).toBe(0o600)
+})
 
 test('the programs of the README, its demonstration and an agent run beside each other', async () => {
   mkdirSync(cwd, { recursive: true })

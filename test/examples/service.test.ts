@@ -42,12 +42,13 @@ test('it does not start without a key', async () => {
 
 test('probes are open, and the data of the dashboard need the token', async () => {
   const token = randomBytes(32).toString('hex')
-  await using service = start({ HEARSAY_TOKEN: token })
+  await using service = start({ HEARSAY_TOKEN: token, METRICS_PORT: '9464' })
   await service.prints(/serves/)
   const statusOf = async (path: string, headers = {}) =>
     (await fetch(`http://localhost:3001/${path}`, { headers })).status
-  for (const path of ['livez', 'readyz', 'metrics', 'hearsay/'])
-    expect(await statusOf(path), path).toBe(200)
+  for (const path of ['livez', 'readyz', 'hearsay/']) expect(await statusOf(path), path).toBe(200)
+  expect(await statusOf('metrics')).toBe(404)
+  expect(await (await fetch('http://localhost:9464/metrics')).text()).toContain('hearsay_members')
   expect(await statusOf('hearsay/v1/members')).toBe(401)
   expect(await statusOf('hearsay/v1/members', { authorization: `Bearer ${token}` })).toBe(200)
 })

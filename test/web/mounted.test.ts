@@ -1,4 +1,4 @@
-// The dashboard on the HTTP server of an application, behind a proxy: reading needs the token.
+// The dashboard needs the token: from its form, or from a link.
 
 import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -10,7 +10,7 @@ import type { Browser } from 'playwright-core'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { FakeWorld } from '../agent/support/fake-world.ts'
 import { startBrowser } from './support/browser.ts'
-import { serveAgent } from './support/served.ts'
+import { serveClosed } from './support/served.ts'
 
 const TOKEN = 'a-token-of-sixteen-letters-or-more'
 const folder = mkdtempSync(join(tmpdir(), 'hearsay-mounted-'))
@@ -31,7 +31,10 @@ afterAll(async () => {
 
 test('a browser behind a proxy sends the token once, and then follows the cluster', async () => {
   const world = new FakeWorld()
-  const served = await serveAgent(await world.createNode({ name: 'ann' }), { server, token: TOKEN })
+  const served = await serveClosed(await world.createNode({ name: 'ann' }), {
+    server,
+    token: TOKEN,
+  })
   const extraHTTPHeaders = { 'X-Forwarded-For': '203.0.113.9' }
   const context = await browser.newContext({ extraHTTPHeaders })
   const page = await context.newPage()
@@ -50,5 +53,24 @@ test('a browser behind a proxy sends the token once, and then follows the cluste
   const [cookie] = await context.cookies()
   expect(cookie).toMatchObject({ httpOnly: true, sameSite: 'Strict' })
   await context.close()
+  await served.close()
+})
+
+test('the link opens the dashboard and leaves the address, and an outdated one leads to the form', async () => {
+  const served = await serveClosed(await new FakeWorld().createNode({ name: 'ann' }))
+  const context = await browser.newContext()
+  const page = await context.newPage()
+  const urls: string[] = []
+  page.on('request', (request) => urls.push(request.url()))
+  await page.goto(`${served.url}#token=outdated`)
+  await page.getByRole('heading', { name: 'This member needs its token' }).waitFor()
+  expect(await page.locator('body').textContent()).not.toContain('ann')
+  for (const tab of [page, await (await browser.newContext()).newPage()]) {
+    await tab.goto(served.link)
+    await tab.getByRole('heading', { name: 'ann is alone' }).waitFor()
+    expect(tab.url()).toBe(served.url)
+    await tab.context().close()
+  }
+  expect(urls.join()).not.toContain(served.token)
   await served.close()
 })

@@ -40,7 +40,7 @@ await node.state.ready({ required: true })
 const calls = Object.entries(await startFeatures(node, note))
 const stopSchedule = startSchedule(node, note)
 const server = createServer(metrics(node))
-await serveAgent(node, { server })
+await serveAgent(node, { server, tokenForReads: false })
 await once(server.listen(0, '127.0.0.1'), 'listening')
 
 const open = new Set<Promise<void>>()

@@ -18,8 +18,10 @@ test('a second node takes the next free port, and answers with the bytes of a bu
 test('a node opens an empty data folder, and serves its dashboard and metrics', async () => {
   const state = { dataDir: mkdtempSync('data-') }
   const node = await createNode({ name: 'a', bind: '127.0.0.1:0', state })
-  const { url, close } = await serveAgent(node)
-  for (const path of ['', 'v1/metrics']) expect((await fetch(url + path)).status).toBe(200)
+  const { url, token, close } = await serveAgent(node)
+  const headers = { Authorization: `Bearer ${token}` }
+  for (const path of ['', 'v1/metrics'])
+    expect((await fetch(url + path, { headers })).status).toBe(200)
   await close()
   await node.close()
 })

@@ -1,5 +1,6 @@
 // Encodes and decodes the events of GraphQL, with the functions of the application if it has any.
 
+import { unreadableText } from '../../host/base/failure.ts'
 import { packValue, unpackValue } from '../values.ts'
 import { warn } from '../warn.ts'
 import type { GraphqlOptions } from './api.ts'
@@ -25,8 +26,9 @@ export function decodeEvent(
   try {
     return deserializer ? deserializer(bytes, context) : JSON.parse(bytes.toString(), reviver)
   } catch (error) {
-    report(error)
-    warn('graphqlPubSub cannot decode an event, and passes on its text', error)
+    const problem = new Error(unreadableText(error))
+    report(problem)
+    warn('graphqlPubSub cannot decode an event, and passes on its text', problem)
     return bytes.toString()
   }
 }

@@ -8,6 +8,7 @@ import { stateFolder } from '../../node/state-folder.ts'
 import { type CommandContext, type Flags, listFlag, type RunCommand, textFlag } from '../command.ts'
 import { CommandError, type Exit, exits } from '../contract.ts'
 import { type DetectionTimes, detectionOf, detectionText } from '../detection.ts'
+import { linkOf } from '../http/sessions.ts'
 import { eventJson } from '../http/views.ts'
 import { configRowsOf } from '../lifecycle/config-rows.ts'
 import { RecordingFile } from '../lifecycle/recording-file.ts'
@@ -178,11 +179,13 @@ function levelOf({ byKey }: Settings, { verbosity, flags }: CommandContext): str
 /** Returns the function that logs events: all of them as text, only user events as JSON. */
 function eventWriter(
   { format, log, say }: Voice,
-  { print, flags }: CommandContext,
+  { print, flags, io }: CommandContext,
 ): (event: NodeEvent, name: string) => void {
   if (flags.child === true) return () => undefined
   if (format === 'text') {
-    return (event, name) => say(eventLine(eventJson(event, name), print.paintTalk))
+    // Without a terminal the lines go to the log, which gets no payload.
+    return (event, name) =>
+      say(eventLine(eventJson(event, name), print.paintTalk, io.err.isTerminal))
   }
   // The node logs member changes itself, so only user events are added here.
   return (event) => {
@@ -260,7 +263,9 @@ function startLines(life: AgentLife, { print, flags, io }: CommandContext): read
     ),
     row('crashes', crashesText(detectionOf(node.config(), 3))),
   ]
-  if (life.hasPages) lines.push(row('browser', `${url}/`))
+  // Without a terminal these lines go to the log, which must not contain the token.
+  if (life.hasPages)
+    lines.push(row('browser', io.err.isTerminal ? linkOf(url, life.token) : `${url}/`))
   if (flags.dev === true) lines.push(row('next', 'run the same command in a second terminal'))
   if (flags.dev === true && life.label === '')
     lines.push(

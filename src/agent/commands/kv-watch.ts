@@ -43,6 +43,6 @@ async function changesFrom(
     return await client.follow('watchState', { ...query, map: scope.map }, until)
   }
   if (scope.kind === 'nodes') return await client.follow('watchState', query, until)
-  const node = scope.kind === 'node' ? scope.node : (await client.ask('health')).name
+  const node = scope.kind === 'node' ? scope.node : (await client.ask('info')).name
   return await client.follow('watchState', { ...query, node }, until)
 }

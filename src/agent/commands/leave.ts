@@ -14,7 +14,7 @@ import { pasted, visible } from '../terminal/text.ts'
 export const leave: RunCommand = async (context) => {
   const { print, flags } = context
   const client = clientFor(context)
-  const { name } = await client.ask('health')
+  const { name } = await client.ask('info')
   const shown = visible(name)
   if (flags.dryRun === true) {
     const line = `would make ${shown} leave; the other members would list it as left`

@@ -6,6 +6,7 @@ import { clientOf } from '../chosen-agent.ts'
 import type { AgentClient } from '../client.ts'
 import type { CommandContext, MemberProcess, ReadyMessage, WorkerProcess } from '../command.ts'
 import { CommandError, exits } from '../contract.ts'
+import { linkOf } from '../http/sessions.ts'
 import { tcpBindError, udpBindError } from '../port-check.ts'
 import { runningAgents } from '../settings/agent-entries.ts'
 import { visible } from '../terminal/text.ts'
@@ -30,6 +31,8 @@ export interface Actor {
   readonly address: string
   /** URL of its HTTP API and its pages. */
   readonly url: string
+  /** Opens its dashboard. */
+  readonly link: string
   readonly client: AgentClient
   readonly process: MemberProcess
 }
@@ -147,7 +150,7 @@ export class DemoMembers {
       'agent',
       '--child',
       '--dev',
-      '--ui',
+      '--ui-write',
       ...['--name', name, '--bind', address, '--log-level', 'warn', '--log-format', 'json'],
       ...seeds.flatMap((seed) => ['--join', seed]),
       ...(this.#profile === undefined ? [] : ['--profile', this.#profile]),
@@ -168,7 +171,7 @@ export class DemoMembers {
   #enter(ready: ReadyMessage, process: MemberProcess): Actor {
     const client = clientOf(this.#context, ready.url, ready.token)
     const { name, address, url } = ready
-    return { name, address, url, client, process }
+    return { name, address, url, link: linkOf(url, ready.token), client, process }
   }
 
   #sort(): void {

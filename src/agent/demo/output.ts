@@ -106,11 +106,11 @@ export class DemoOutput {
   }
 
   /** Prints the commands that the user can try next. */
-  stay(someName: string | undefined, first: Pick<Actor, 'address' | 'url'>): void {
+  stay(someName: string | undefined, first: Pick<Actor, 'address' | 'link'>): void {
     const isAlone = this.#count === 1
     const lines = [
       '',
-      `${isAlone ? 'It keeps' : 'They keep'} running. To see ${isAlone ? 'it' : 'them'} in a browser, open ${first.url}/`,
+      `${isAlone ? 'It keeps' : 'They keep'} running. To see ${isAlone ? 'it' : 'them'} in a browser, open ${first.link}`,
       'Commands to try in a second terminal:',
       '  npx hearsay members',
       ...(someName === undefined ? [] : [`  npx hearsay why ${someName}`]),

@@ -20,6 +20,6 @@ export function checkKeyUse({
   const percent = part < 0.01 ? 'under 1 %' : `about ${Math.round(part * 100)} %`
   const message = `the encryption key has encrypted ${percent} of the messages that it is safe for`
   if (part < WORRYING) return [good('key-use', message)]
-  const fix = '(umask 077; hearsay keygen > new.key); hearsay keys rotate new.key'
+  const fix = 'hearsay keygen > new.key; hearsay keys rotate new.key'
   return [warning('key-use', message, fix)]
 }

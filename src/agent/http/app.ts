@@ -56,6 +56,8 @@ export interface AppOptions {
   readonly accessGuard: AccessGuard
   /** The sessions of browsers, if pages are served. */
   readonly sessions?: Sessions | undefined
+  /** The routes to serve; all by default. */
+  readonly only?: readonly RouteId[] | undefined
   /** Receives internal errors; the caller only learns that there was one. */
   readonly onError: (error: unknown) => void
 }
@@ -69,7 +71,8 @@ export function createApp(options: AppOptions): Hono {
     if (refusal === undefined) return await next()
     return refusalResponse(refusal)
   })
-  for (const id of routeIds()) {
+  const ids = options.only ?? routeIds()
+  for (const id of ids) {
     const route: Route = routes[id]
     app.on(route.method, route.path, async (context) => {
       const refusal = await judge(options, route, context)
@@ -81,7 +84,13 @@ export function createApp(options: AppOptions): Hono {
   if (options.sessions === undefined) app.get('/', () => refusalResponse(NO_PAGES))
   else openSessions(app, options.sessions, options)
   app.notFound(({ req }) =>
-    refusalResponse(strayRefusal(Object.values(routes), req.method, req.raw.url)),
+    refusalResponse(
+      strayRefusal(
+        ids.map((id) => routes[id]),
+        req.method,
+        req.raw.url,
+      ),
+    ),
   )
   app.onError((error) => errorResponse(error, options.onError))
   return app
@@ -101,7 +110,8 @@ function openSessions(app: Hono, sessions: Sessions, options: AppOptions): void 
   app.post('/session', async (context) => {
     const refusal = await judge({ ...options, sessions: undefined }, { scope: 'admin' }, context)
     if (refusal !== undefined) return refusalResponse(refusal)
-    return new Response(null, { status: 204, headers: { 'Set-Cookie': sessions.cookie() } })
+    const headers = { 'Set-Cookie': sessions.cookie(context.req.header('host') ?? '') }
+    return new Response(null, { status: 204, headers })
   })
 }
 
@@ -120,7 +130,7 @@ async function judge(
 
 async function answer<Id extends Exclude<RouteId, StreamRouteId>>(
   id: Id,
-  { agent, accessGuard }: AppOptions,
+  { agent, accessGuard, sessions }: AppOptions,
   context: Context,
 ): Promise<Response> {
   const route: Route = routes[id]
@@ -131,8 +141,11 @@ async function answer<Id extends Exclude<RouteId, StreamRouteId>>(
   if (tooFast !== undefined) return refusalResponse(tooFast)
   const body = await bodyOf(route, context.req.raw)
   if (body !== undefined && !body.ok) return refusalResponse(body.refusal)
+  const isKnown = () => sessions?.admits(context.req.header('cookie'), 'read') === true
   const call = {
     agent,
+    mayRead:
+      route.scope !== 'open' || accessGuard.mayRead(context.req.header('authorization'), isKnown()),
     param: firstPart(context),
     key: context.req.param('key') ?? '',
     query: query.value,

@@ -12,6 +12,8 @@ export interface Call<Id extends RouteId> {
   readonly key: string
   readonly query: QueryOf<Id>
   readonly body: BodyOf<Id>
+  /** False if the caller of an open route lacks the token. */
+  readonly mayRead: boolean
   /** Aborts when the caller has closed the connection. */
   readonly signal: AbortSignal
 }

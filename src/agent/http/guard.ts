@@ -127,7 +127,7 @@ function headerValues(head: RequestHead, name: string): readonly string[] {
 
 export interface AccessSettings {
   readonly token: string
-  /** Reads need no token. Only for requests that come from this machine. */
+  /** Reads need no token. */
   readonly openRead: boolean
 }
 
@@ -153,6 +153,11 @@ export class AccessGuard {
   constructor(settings: AccessSettings) {
     this.#digest = digest(settings.token)
     this.#openRead = settings.openRead
+  }
+
+  /** Whether a request may read, so that a route without a token may also tell details. */
+  mayRead(authorization: string | undefined, isKnown: boolean): boolean {
+    return authorization === undefined ? isKnown || this.#openRead : this.#isRight(authorization)
   }
 
   /** Checks token and rate. `isKnown` means that the request has the cookie of a session. */

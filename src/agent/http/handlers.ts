@@ -29,26 +29,29 @@ const loadMetrics = lazyModule(() => import('./metrics.ts'))
 
 const ASK_MS = 1500
 const JOIN_MS = 10_000
+const PROBE_OK = { apiVersion, kind: 'Probe', status: 'ok' } as const
 
 export const handlers: Handlers = {
-  live: async ({ agent }) => probeOk(agent),
+  live: async () => PROBE_OK,
 
   ready: async ({ agent }) => {
     if (agent.isLeaving()) throw new Refused(refuse(503, 'not-ready', 'this agent is leaving'))
-    if (agent.isReady()) return probeOk(agent)
+    if (agent.isReady()) return PROBE_OK
     throw new Refused(refuse(503, 'not-ready', `this agent ${notReadyText(agent.node)}`))
   },
 
-  health: async ({ agent }) => ({
+  health: async ({ agent, mayRead }) => ({
     apiVersion,
     kind: 'Health',
-    name: agent.node.name,
     status: agent.isLeaving() ? 'leaving' : 'ok',
     ready: agent.isReady() && !agent.isLeaving(),
-    encrypted: agent.encrypted,
-    exposed: [...agent.exposures()],
-    healthScore: metricOf(agent.node.metrics(), 'health_score'),
-    members: countByStatus(agent),
+    ...(mayRead && {
+      name: agent.node.name,
+      encrypted: agent.encrypted,
+      exposed: [...agent.exposures()],
+      healthScore: metricOf(agent.node.metrics(), 'health_score'),
+      members: countByStatus(agent),
+    }),
   }),
 
   info: async ({ agent }) => infoOf(agent),
@@ -145,10 +148,6 @@ export const handlers: Handlers = {
   ...sharedHandlers,
 
   metrics: async ({ agent }) => (await loadMetrics()).prometheusText(agent),
-}
-
-function probeOk({ node }: AgentSide): AnswerOf<'live'> {
-  return { apiVersion, kind: 'Probe', name: node.name, status: 'ok' }
 }
 
 const reasonOf = (reason: unknown) =>

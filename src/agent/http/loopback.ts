@@ -1,4 +1,4 @@
-// Recognises the loopback hosts. Reads from there need no token, so clients send none with them.
+// Recognises the loopback hosts.
 
 /** True for addresses that only this machine can reach. */
 export function isLoopback(host: string): boolean {

@@ -1,15 +1,13 @@
 // Serves the API and the dashboard below one path of an application's own HTTP server. Other
-// machines may reach that server, so reads need the token unless they come from this machine.
+// machines may reach that server, so `openRead` applies only to requests from this one.
 
 import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import { isLoopback } from './loopback.ts'
 import { type Handler, type HandlerOptions, handlerOf } from './server.ts'
 
-export interface MountOptions extends Omit<HandlerOptions, 'openRead' | 'schemes'> {
+export interface MountOptions extends Omit<HandlerOptions, 'schemes'> {
   /** Begins and ends with a slash. */
   readonly path: string
-  /** Local reads need the token, too: behind a proxy without headers, all requests look local. */
-  readonly tokenForReads?: boolean | undefined
 }
 
 const LOOK_MS = 250
@@ -20,13 +18,10 @@ type Listener = (request: IncomingMessage, response: ServerResponse) => void
  * Answers requests below the path; the application's own listeners get the others. The returned
  * function ends that, and the listeners get all requests again.
  */
-export function mount(
-  server: Server,
-  { path, tokenForReads = false, ...options }: MountOptions,
-): () => void {
+export function mount(server: Server, { path, ...options }: MountOptions): () => void {
   const schemes = ['http', 'https']
-  const open = handlerOf({ ...options, schemes, openRead: !tokenForReads })
   const guarded = handlerOf({ ...options, schemes, openRead: false })
+  const local = options.openRead ? handlerOf({ ...options, schemes }) : guarded
   const others = server.listeners('request') as Listener[]
   server.removeAllListeners('request')
   let isMounted = true
@@ -38,7 +33,7 @@ export function mount(
     } else if (isMounted && url.startsWith(path)) {
       request.url = url.slice(path.length - 1)
       endOnClose(response, isClosing)
-      answer(isFromHere(request) ? open : guarded, request, response)
+      answer(isFromHere(request) ? local : guarded, request, response)
     } else for (const other of others) other.call(server, request, response)
   })
   return () => {

@@ -2,7 +2,7 @@
 
 import type * as v from 'valibot'
 
-/** `open` never needs the token, `read` only from other machines, `write` and `admin` always. */
+/** `open` needs no token. `tokenForReads: false` also opens `read`, on this machine. */
 export type Scope = 'open' | 'read' | 'write' | 'admin'
 
 /** True if routes of this scope change nothing. */

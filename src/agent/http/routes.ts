@@ -47,7 +47,7 @@ export const routes = {
     method: 'GET',
     path: '/v1/health',
     scope: 'open',
-    does: 'Whether the agent is ready and encrypted, and how it is exposed. Always answers 200.',
+    does: 'Whether the agent is ready. With the token, also its name, encryption, exposures and counts of members. Always answers 200.',
     query: shapes.noQuery,
     body: undefined,
     answer: { kind: 'json', shape: shapes.health },

@@ -4,7 +4,7 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import { getRequestListener } from '@hono/node-server'
 import type { AgentSide } from './agent-side.ts'
-import { createApp } from './app.ts'
+import { type AppOptions, createApp } from './app.ts'
 import { connectionLimit } from './connections.ts'
 import { readThrottled } from './gated-socket.ts'
 import {
@@ -24,8 +24,10 @@ import { Sessions } from './sessions.ts'
 export interface HandlerOptions {
   readonly agent: AgentSide
   readonly token: string
-  /** Reads need no token. Only for requests that come from this machine. */
+  /** Reads need no token. */
   readonly openRead: boolean
+  /** The routes to serve; all by default. */
+  readonly only?: AppOptions['only']
   /** Pages served beside the API, by path; none by default. */
   readonly pages?: ReadonlyMap<string, Page> | undefined
   /** Browsers with a session may also change things. */
@@ -35,15 +37,13 @@ export interface HandlerOptions {
   readonly onError: (error: unknown) => void
 }
 
-export interface ServerOptions extends Omit<HandlerOptions, 'openRead' | 'schemes'> {
+export interface ServerOptions extends Omit<HandlerOptions, 'schemes'> {
   readonly host: string
   readonly port: number
   /** Tries the ports after it if it is taken. */
   readonly fallForward: boolean
   /** Further values of the Host header. */
   readonly hostNames: readonly string[]
-  /** Reads need the token even from this machine: a proxy here passes on requests of others. */
-  readonly tokenForReads?: boolean | undefined
 }
 
 export interface RunningServer {
@@ -63,7 +63,7 @@ export function handlerOf(options: HandlerOptions): Handler {
   const { agent, token, openRead, pages, pagesMayWrite = false, schemes, onError } = options
   const accessGuard = new AccessGuard({ token, openRead })
   const sessions = pages && new Sessions({ token, mayWrite: pagesMayWrite })
-  const app = createApp({ agent, accessGuard, sessions, onError })
+  const app = createApp({ agent, accessGuard, sessions, onError, only: options.only })
   const listener = getRequestListener(app.fetch, { overrideGlobalObjects: false })
   const answer: Handler = (request, response, hosts) => {
     if (pages?.has(pathOf(request)) === true) return answerPage(request, response, hosts, pages)
@@ -87,9 +87,8 @@ export function handlerOf(options: HandlerOptions): Handler {
 
 /** Starts the API. Rejects with the system's error if no port is free. */
 export async function startServer(options: ServerOptions): Promise<RunningServer> {
-  const { host, tokenForReads = false, onError } = options
-  const openRead = isLoopback(host) && !tokenForReads
-  const handle = handlerOf({ ...options, openRead })
+  const { host, onError } = options
+  const handle = handlerOf(options)
   let hosts: HostNames = new Set()
   const server = createServer(limits, (request, response) => handle(request, response, hosts))
   server.maxHeadersCount = 64

@@ -76,25 +76,25 @@ export type WhyJson = v.InferOutput<typeof why>
 export const probe = v.object({
   apiVersion: version,
   kind: v.literal('Probe'),
-  name: text,
   status: v.literal('ok'),
 })
 
 export const health = v.object({
   apiVersion: version,
   kind: v.literal('Health'),
-  name: text,
   /** `leaving` as soon as the agent was asked to end. */
   status: v.picklist(['ok', 'leaving']),
   /** True if the agent has joined, or found no other node to join. */
   ready: v.boolean(),
+  /** This field and the following ones need the token. */
+  name: v.optional(text),
   /** All gossip is encrypted, in both directions. */
-  encrypted: v.boolean(),
+  encrypted: v.optional(v.boolean()),
   /** The ways in which the agent is open to outsiders; `hearsay doctor` explains them. */
-  exposed: v.array(text),
+  exposed: v.optional(v.array(text)),
   /** Lifeguard's own-health score; 0 is healthy. */
-  healthScore: v.number(),
-  members: v.object({ alive: count, suspect: count, failed: count, left: count }),
+  healthScore: v.optional(v.number()),
+  members: v.optional(v.object({ alive: count, suspect: count, failed: count, left: count })),
 })
 
 export const info = v.object({

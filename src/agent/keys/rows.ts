@@ -11,10 +11,7 @@ export const keysRows: readonly CommandRow[] = [
   {
     name: 'keys',
     summary: 'show or change the encryption keys of all members',
-    examples: [
-      'hearsay keys',
-      '(umask 077; hearsay keygen > new.key); hearsay keys rotate new.key',
-    ],
+    examples: ['hearsay keys', 'hearsay keygen > new.key; hearsay keys rotate new.key'],
     flags: [],
     takes,
     timeout: TIMEOUT,
@@ -35,7 +32,7 @@ export const keysRows: readonly CommandRow[] = [
     summary:
       'replace all keys by the key in a file: install it, use it, remove the others; - reads standard input',
     examples: [
-      '(umask 077; hearsay keygen > new.key); hearsay keys rotate new.key',
+      'hearsay keygen > new.key; hearsay keys rotate new.key',
       'cat new.key | hearsay keys rotate - --timeout 5m',
     ],
     flags: [],

@@ -8,6 +8,7 @@ import { PORT_MAX } from '../../core/base/limits.ts'
 import { looksSecret } from '../../node/key-text.ts'
 import { CommandError, DEFAULT_HTTP_PORT, exits, reasonOf } from '../contract.ts'
 import { isLoopback } from '../http/loopback.ts'
+import type { RouteId } from '../http/routes.ts'
 import { readSecretFile, writeSecretFile } from '../settings/secret-file.ts'
 import { isOn, listOf, type Settings, textOf } from '../settings/settings.ts'
 import { visible } from '../terminal/text.ts'
@@ -17,8 +18,10 @@ export interface HttpAddress {
   readonly port: number
   readonly fallForward: boolean
   readonly hostNames: readonly string[]
-  /** Reads from this machine need the token, too. */
-  readonly tokenForReads: boolean
+  /** Reads need no token. */
+  readonly openRead: boolean
+  /** The routes to serve; all by default. */
+  readonly only?: readonly RouteId[]
 }
 
 /** Tells whether the options ask for pages. */
@@ -35,25 +38,39 @@ export function httpAddressOf(settings: Settings): HttpAddress | undefined {
     if (!hasPages(settings)) return undefined
     throw new CommandError(exits.usage, '--ui needs HTTP, but --http is off')
   }
-  const { host, port } = parseHttp(given)
+  const { host, port } = parseHttp('--http', given)
   if (!isLoopback(host) && !isOn(byKey, 'insecureHttp')) {
     throw new CommandError(
       exits.usage,
       `--http ${host} can be reached from other machines, and the token would cross the network unencrypted`,
-      'put a TLS proxy in front of 127.0.0.1 and add --http-token-for-reads, or add --insecure-http if nobody else uses the network',
+      'use --http-metrics for probes and Prometheus, put a TLS proxy in front of 127.0.0.1, or add --insecure-http if nobody else uses the network',
     )
   }
   return {
-    // Use the literal address, since a hosts file may give `localhost` another one.
-    host: host === 'localhost' ? '127.0.0.1' : host,
+    host,
     port: port ?? DEFAULT_HTTP_PORT,
     fallForward: port === undefined,
     hostNames: listOf(byKey, 'httpNames') ?? [],
-    tokenForReads: isOn(byKey, 'httpTokenForReads'),
+    openRead: isLoopback(host) && byKey.get('httpTokenForReads')?.value === false,
   }
 }
 
-function parseHttp(text: string | undefined): { host: string; port: number | undefined } {
+/** Returns the address for probes and Prometheus, if there is one. Throws exit 2 if it is invalid. */
+export function metricsAddressOf({ byKey }: Settings): HttpAddress | undefined {
+  const given = textOf(byKey, 'httpMetrics')
+  if (given === undefined) return undefined
+  const { host, port } = parseHttp('--http-metrics', given)
+  if (port === undefined)
+    throw new CommandError(exits.usage, '--http-metrics needs a port', 'such as 0.0.0.0:9464')
+  const hostNames = listOf(byKey, 'httpNames') ?? []
+  const only = ['live', 'ready', 'metrics'] as const
+  return { host, port, fallForward: false, hostNames, openRead: true, only }
+}
+
+function parseHttp(
+  flag: string,
+  text: string | undefined,
+): { host: string; port: number | undefined } {
   if (text === undefined) return { host: '127.0.0.1', port: undefined }
   const bracketed = /^\[([0-9a-fA-F:.]+)\](?::(\d{1,5}))?$/.exec(text)
   const plain = /^([A-Za-z0-9._-]*)(?::(\d{1,5}))?$/.exec(
@@ -62,9 +79,10 @@ function parseHttp(text: string | undefined): { host: string; port: number | und
   const match = bracketed ?? plain
   const port = match?.[2] === undefined ? undefined : Number(match[2])
   if (match === null || (port !== undefined && port > PORT_MAX)) {
-    throw new CommandError(exits.usage, `--http: address:port expected, got ${text}`)
+    throw new CommandError(exits.usage, `${flag}: address:port expected, got ${text}`)
   }
-  return { host: match[1] === '' || match[1] === undefined ? '127.0.0.1' : match[1], port }
+  // Use the literal address, since a hosts file may give `localhost` another one.
+  return { host: !match[1] || match[1] === 'localhost' ? '127.0.0.1' : match[1], port }
 }
 
 /** Returns the API token: from the configured file, which is made if missing, else a new one. */

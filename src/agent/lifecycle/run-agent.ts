@@ -10,6 +10,7 @@ import { stateFolder } from '../../node/state-folder.ts'
 import { eventKinds } from '../choices.ts'
 import type { CommandContext } from '../command.ts'
 import { CommandError, codeOf, type Exit, exits, reasonOf } from '../contract.ts'
+import { note } from '../doctor/findings.ts'
 import { type HostExposure, isListed } from '../exposure.ts'
 import { isLoopback } from '../http/loopback.ts'
 import { NodeSide } from '../http/node-side.ts'
@@ -20,7 +21,7 @@ import type { AgentLog } from '../log.ts'
 import { enterAgent } from '../settings/agent-entries.ts'
 import { isOn, nodeOptionsOf, numberOf, type Settings, textOf } from '../settings/settings.ts'
 import { configRowsOf } from './config-rows.ts'
-import { hasPages, httpAddressOf, httpHint, httpTokenOf } from './http-address.ts'
+import { hasPages, httpAddressOf, httpHint, httpTokenOf, metricsAddressOf } from './http-address.ts'
 import { KeyFile } from './key-file.ts'
 import { startErrorOf } from './start-checks.ts'
 
@@ -46,6 +47,7 @@ export class AgentLife {
   readonly #keyFile: KeyFile
   readonly #cleanups: (() => void)[] = []
   #server: RunningServer | undefined
+  #metricsServer: RunningServer | undefined
   #end: (how: 'leave' | 'close') => void = () => undefined
   readonly #ending: Promise<'leave' | 'close'>
 
@@ -65,20 +67,24 @@ export class AgentLife {
     const { context, settings, log } = options
     // Check the options before a socket is opened.
     const httpAddress = httpAddressOf(settings)
+    const metricsAddress = metricsAddressOf(settings)
     const token = httpTokenOf(settings, context.io.platform)
     const node = await startNode(options)
     const life = new AgentLife(node, token, options)
     try {
       life.#followNode()
+      const onError = (error: unknown) => log.error({ error: String(error) }, 'HTTP API')
+      const common = { agent: life.#side, token, onError }
+      if (metricsAddress !== undefined)
+        life.#metricsServer = await startServer({ ...common, ...metricsAddress }).catch(
+          metricsFailed,
+        )
       if (httpAddress !== undefined) {
-        const onError = (error: unknown) => log.error({ error: String(error) }, 'HTTP API')
         life.#server = await startServer({
-          agent: life.#side,
+          ...common,
           ...httpAddress,
-          token,
           pages: pagesFor(options),
           pagesMayWrite: isOn(settings.byKey, 'uiWrite'),
-          onError,
         }).catch(httpFailed)
         life.#register()
       }
@@ -188,7 +194,7 @@ export class AgentLife {
       logTrouble: log.trouble,
       signal: context.signal,
       exposure: this.#hostExposure(settings),
-      findings: () => this.#keyFile.findings(),
+      findings: () => [...this.#keyFile.findings(), ...openMetrics(this.#metricsServer)],
       onDropped: (reason, count) => log.warn({ reason, count }, 'closed HTTP connections'),
     })
   }
@@ -197,18 +203,13 @@ export class AgentLife {
     const httpAddress = httpAddressOf(settings)
     const isKeyListed = isListed(settings.keyring)
     const isApiExposed = httpAddress !== undefined && !isLoopback(httpAddress.host)
-    const hasProxy = httpAddress !== undefined && !isApiExposed && httpAddress.hostNames.length > 0
-    return {
-      isKeyListed,
-      isApiExposed,
-      trustsProxy: hasProxy && !httpAddress.tokenForReads,
-    }
+    return { isKeyListed, isApiExposed, hasOpenReads: httpAddress?.openRead === true }
   }
 
   async #finish(): Promise<void> {
     for (const cleanup of this.#cleanups.splice(0)) cleanup()
     this.#side.close()
-    await this.#server?.close()
+    await Promise.all([this.#server?.close(), this.#metricsServer?.close()])
     await this.node.close().catch(() => undefined)
   }
 }
@@ -226,6 +227,17 @@ async function startNode({ context, settings, nodeLog, record }: LifeOptions): P
 function httpFailed(error: unknown): never {
   const message = `the HTTP API cannot listen: ${reasonOf(error)}`
   throw new CommandError(exits.failed, message, httpHint(codeOf(error)), error)
+}
+
+function metricsFailed(error: unknown): never {
+  const message = `--http-metrics cannot listen: ${reasonOf(error)}`
+  throw new CommandError(exits.failed, message, 'give it a free port of this machine', error)
+}
+
+function openMetrics(server: RunningServer | undefined): readonly Finding[] {
+  if (server === undefined) return []
+  const message = `port ${server.port} serves the metrics without the token; they name jobs, locks and topics`
+  return [note('http', message, 'open that port only to Prometheus and to probes')]
 }
 
 /** Returns the pages of the dashboard, if the options ask for them. */

@@ -8,7 +8,13 @@ import { Mistakes } from '../settings/config-errors.ts'
 import { type OptionRow, optionRows } from '../settings/rows.ts'
 import { nodeOptionsOf, type Settings } from '../settings/settings.ts'
 import { visible } from '../terminal/text.ts'
-import { givenTokenOf, type HttpAddress, httpAddressOf, httpHint } from './http-address.ts'
+import {
+  givenTokenOf,
+  type HttpAddress,
+  httpAddressOf,
+  httpHint,
+  metricsAddressOf,
+} from './http-address.ts'
 import { checkRecordingPath } from './recording-file.ts'
 
 export interface StartToCheck {
@@ -21,6 +27,7 @@ export interface StartToCheck {
 /** Finds mistakes in the settings themselves and in the files that they name. */
 export function checkSettings({ settings, platform }: StartToCheck, mistakes: Mistakes): void {
   mistakes.attempt(() => httpAddressOf(settings))
+  mistakes.attempt(() => metricsAddressOf(settings))
   mistakes.attempt(() => givenTokenOf(settings, platform))
   mistakes.attempt(() => nodeOptionsOf(settings))
   const wrong = findWrongOptions(nodeOptionsOf(withoutDurability(settings)))

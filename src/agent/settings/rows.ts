@@ -145,9 +145,15 @@ const agentRows: readonly OptionRow[] = [
   ),
   row(
     'httpTokenForReads',
-    off,
-    'Require the token for reads from this machine too; for proxies.',
-    'off',
+    { kind: 'flag', initial: true },
+    'Require the token for reads from this machine too.',
+    'on',
+  ),
+  row(
+    'httpMetrics',
+    text,
+    'Address and port that serve only the probes and the metrics, without the token.',
+    'none',
   ),
   row(
     'insecureHttp',

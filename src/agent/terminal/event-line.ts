@@ -33,10 +33,10 @@ const REASONS = new Map<string, string>([
 ] satisfies readonly (readonly [EvictionReason, string])[])
 
 /** Builds the line: time, kind, member, and the most useful detail. */
-export function eventLine(item: StreamItem, paint: Paint): string {
+export function eventLine(item: StreamItem, paint: Paint, hasPayload = true): string {
   const time = paint('dim', clockText(parseTimestamp(item.at)))
   const word = item.kind.replace(/^member-/, '')
-  return `${time}  ${paint(shadeFor(word), word.padEnd(7))}  ${detailOf(item)}`
+  return `${time}  ${paint(shadeFor(word), word.padEnd(7))}  ${detailOf(item, hasPayload)}`
 }
 
 function shadeFor(word: string): Shade {
@@ -46,10 +46,11 @@ function shadeFor(word: string): Shade {
   return word === 'user' ? 'cyan' : 'dim'
 }
 
-function detailOf(item: StreamItem): string {
+function detailOf(item: StreamItem, hasPayload: boolean): string {
   if (v.is(user, item)) {
     const from = item.from === '' ? 'sent here' : `from ${visible(item.from)}`
-    return `${visible(item.name)}  ${visible(item.text ?? '(too large to show)')}  (${visible(item.id)}, ${from})`
+    const text = hasPayload ? `${visible(item.text ?? '(too large to show)')}  ` : ''
+    return `${visible(item.name)}  ${text}(${visible(item.id)}, ${from})`
   }
   if (v.is(gap, item))
     return `this reader has missed ${item.missed || 'an unknown number of'} events; read the member list again`

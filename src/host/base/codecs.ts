@@ -36,7 +36,16 @@ function json<T>(): Codec<T> {
 
 const jsonCodec = {
   encode: (value: unknown) => encoder.encode(exactJson('value', value)),
-  decode: (bytes: Uint8Array) => JSON.parse(textOf(bytes)),
+  decode: (bytes: Uint8Array) => parseJson(textOf(bytes)),
+}
+
+/** The error of `JSON.parse` quotes the text, which must reach no log. */
+function parseJson(text: string): ReturnType<typeof JSON.parse> {
+  try {
+    return JSON.parse(text)
+  } catch {
+    throw new SyntaxError('the text is not valid JSON')
+  }
 }
 
 /** Text as UTF-8. */
@@ -47,7 +56,7 @@ function text(): Codec<string> {
 const textCodec: Codec<string> = {
   encode(value) {
     if (typeof value !== 'string') {
-      throw configError(`value: a string expected by this codec, got ${show(value)}`)
+      throw configError(`value: a string expected by this codec, got ${typeof value}`)
     }
     checkUnicode('value', value)
     return encoder.encode(value)
@@ -63,7 +72,7 @@ function bytes(): Codec<Uint8Array> {
 const bytesCodec: Codec<Uint8Array> = {
   encode(value) {
     if (value instanceof Uint8Array) return Uint8Array.from(value)
-    throw configError(`value: bytes (a Uint8Array) expected by this codec, got ${show(value)}`)
+    throw configError(`value: bytes (a Uint8Array) expected by this codec, got ${typeof value}`)
   },
   decode: (value) => Uint8Array.from(value),
 }

@@ -11,7 +11,7 @@ export function checkUnicode(what: string, value: unknown): void {
   checkString(what, value)
   if (!/\p{Cs}/u.test(String(value))) return
   throw configError(
-    `${what}: ${show(value)} is not valid Unicode: it has half of a surrogate pair; split strings by code points`,
+    `${what}: the text is not valid Unicode: it has half of a surrogate pair; split strings by code points`,
   )
 }
 

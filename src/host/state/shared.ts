@@ -8,6 +8,7 @@ import type { Written } from '../api/shared-kinds-api.ts'
 import { checkFunction, checkMapName, checkStateOptions, isObject } from '../base/arguments.ts'
 import type { EffectCalls } from '../base/async/effect-calls.ts'
 import { checkedCodec, codecOf, codecs, isBuiltInCodec } from '../base/codecs.ts'
+import { unreadableText } from '../base/failure.ts'
 import { exactJson } from '../base/json.ts'
 import { checkNames } from '../base/option-names.ts'
 import { messageOf } from '../base/thrown.ts'
@@ -187,7 +188,7 @@ export class SharedState implements SharedValues {
     const onUnreadable = (key: string, err: unknown) => {
       this.#unreadable++
       this.#parts.faults.countUnreadable({ type, map, key, reason: messageOf(err) })
-      warnOnce(this.#parts.logger, { map, err }, UNREADABLE, map)
+      warnOnce(this.#parts.logger, { map, problem: unreadableText(err) }, UNREADABLE, map)
     }
     return { codec, onUnreadable, ...this.#shared }
   }

@@ -16,7 +16,7 @@ import { Find } from './find.tsx'
 import { Now } from './now.tsx'
 import { Question } from './question.tsx'
 import { Rumors } from './rumors.tsx'
-import { Locked } from './token.tsx'
+import { followLink, Locked } from './token.tsx'
 
 /** The place of each tab in the address, which bookmarks rely on, and its title. */
 const TABS = [
@@ -109,7 +109,13 @@ function showStart({ target, ctrlKey, metaKey, shiftKey }: MouseEvent): void {
 const root = document.querySelector('#page')
 // Each step is a task of its own: the script, the empty page, the questions to the agent.
 if (root !== null) {
-  setTimeout(() => {
+  setTimeout(async () => {
+    // A new link in an open tab changes only the fragment.
+    addEventListener(
+      'hashchange',
+      () => location.hash.startsWith('#token=') && followLink().then(look),
+    )
+    await followLink()
     render(<Dashboard />, root)
     addEventListener('click', showStart)
     guardDrafts()

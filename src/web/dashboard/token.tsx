@@ -1,5 +1,5 @@
-// All handling of the agent's token. A browser sends it once, and gets a session. If reads need it,
-// its form replaces the page. If only a change needs it, a dialog asks, and the change goes on.
+// All handling of the agent's token. A browser sends it once, from a link or a form, and gets a session. If reads need it,
+// the form replaces the page. If only a change needs it, a dialog asks, and the change goes on.
 
 import { useSignal } from '@preact/signals'
 import type { ComponentChildren } from 'preact'
@@ -25,6 +25,17 @@ export async function withToken<T>(change: () => Promise<T>): Promise<T> {
   )
   await ask(TITLE, form, 'it needs the token of this member')
   return await change()
+}
+
+const signIn = (token: string): Promise<unknown> =>
+  request('POST', 'session', { headers: { Authorization: `Bearer ${token}` } })
+
+/** Takes the token of a link out of the address, and sends it. If it is outdated, the form appears. */
+export async function followLink(): Promise<void> {
+  const [, token] = /^#token=([\w-]+)$/.exec(location.hash) ?? []
+  if (token === undefined) return
+  history.replaceState(null, '', location.pathname)
+  await signIn(token).catch(() => undefined)
 }
 
 export function Locked({ onOpen }: { readonly onOpen: () => void }) {
@@ -55,7 +66,7 @@ function TokenForm({ action, onOpen, children }: TokenFormProps) {
     const given = token.value.trim()
     try {
       if (!TOKEN.test(given)) throw new ApiError(401, WRONG)
-      await request('POST', 'session', { headers: { Authorization: `Bearer ${given}` } })
+      await signIn(given)
       onOpen()
     } catch (error) {
       if (!(error instanceof ApiError)) throw error
@@ -65,9 +76,13 @@ function TokenForm({ action, onOpen, children }: TokenFormProps) {
   return (
     <>
       <p>
-        In an application, it is the option <code>token</code> of <code>serveAgent</code>. For an
-        agent, it is in the file of <code>--http-token-file</code>. Without either, it is in the
-        state folder of the user: <code>~/.local/state/hearsay/agents/PID.token</code>
+        Open the link that <code>hearsay up</code> or the agent has printed, or the{' '}
+        <code>link</code> that <code>serveAgent</code> returns. Each start has a new one.
+      </p>
+      <p>
+        Or enter the token: the option <code>token</code> of <code>serveAgent</code>, or the content
+        of the <code>--http-token-file</code>. Without either, it is in the state folder of the
+        user: <code>~/.local/state/hearsay/agents/PID.token</code>
       </p>
       <form class="filters" onSubmit={submit}>
         <label>

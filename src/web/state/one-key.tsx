@@ -61,7 +61,14 @@ function Value({ map, item, problemAbove, onChange }: ValueProps) {
       {isGone && <p class="lead">This key does not exist, or was deleted.</p>}
       {!isGone && !['', problemAbove].includes(problem.value) && <p class="bad">{problem}</p>}
       {present !== undefined && <Present entry={present} />}
-      {mayWrite.value && <Change map={map} item={item} present={present} onDone={onDone} />}
+      {mayWrite.value ? (
+        <Change map={map} item={item} present={present} onDone={onDone} />
+      ) : (
+        <p>
+          This dashboard only reads. To edit values, start the agent with <code>--ui-write</code>,
+          or pass <code>write: true</code> to <code>serveAgent</code>.
+        </p>
+      )}
     </>
   )
 }

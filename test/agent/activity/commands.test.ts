@@ -49,7 +49,7 @@ test('topics notes what failed at the subscribers, and the activity has its find
   expect((await agent.ask('doctor')).err).toMatch(
     /read the notes: .*listener.*\n.*: (no problems found|\d+ problems? to fix)\n$/,
   )
-  const activity = (await (await fetch(`${agent.url}/v1/activity`)).json()) as { findings: unknown }
+  const activity = (await (await agent.read('/v1/activity')).json()) as { findings: unknown }
   expect(activity.findings).toContainEqual(
     expect.objectContaining({ check: 'listener', page: 'docs/troubleshooting/messages.md' }),
   )

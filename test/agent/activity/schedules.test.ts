@@ -71,7 +71,7 @@ test('jobs --history prints plain columns with exact times', async () => {
 })
 
 test('the API and the JSON of jobs have the runs, without the text of an error', async () => {
-  const answered = await (await fetch(`${agent.url}/v1/activity`)).text()
+  const answered = await (await agent.read('/v1/activity')).text()
   for (const text of [answered, (await agent.ask('jobs -o json')).out]) {
     const last = { member: 'shop', plannedMs: PLANNED_MS, result: 'failed', errorType: 'E_LOGIN' }
     expect(JSON.parse(text).schedules).toMatchObject([

@@ -2,8 +2,10 @@
 
 import { join } from 'node:path'
 import { run } from '../../../src/agent/run.ts'
+import { readToken, runningAgents } from '../../../src/agent/settings/agent-entries.ts'
 import { realClock } from '../../../src/host/base/clock.ts'
 import { createNode } from '../../../src/index.ts'
+import { stateFolder } from '../../../src/node/state-folder.ts'
 import { stateIn } from '../../systems.ts'
 import { FakeWorld } from './fake-world.ts'
 import { partsOf, runWords, Terminal } from './terminal.ts'
@@ -28,7 +30,11 @@ export async function start(name: string, bind: string, folder: string, words: r
   return {
     stop,
     ended,
-    url,
+    metrics: async () => {
+      const [entry] = runningAgents(stateFolder(env), process.platform)
+      const Authorization = `Bearer ${readToken(entry?.tokenFile ?? '', process.platform)}`
+      return await (await fetch(`${url()}/v1/metrics`, { headers: { Authorization } })).text()
+    },
     ask: (asked: string | readonly string[]) => runWords(asked, world, { env }),
   }
 }

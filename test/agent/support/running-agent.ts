@@ -18,6 +18,11 @@ export interface RunningAgent extends AsyncDisposable {
   readonly url: string
   readonly token: string
   readonly env: Readonly<Record<string, string>>
+  /** Requests a path with the token. */
+  readonly read: (
+    path: string,
+    init?: { method?: string; headers?: Record<string, string> },
+  ) => Promise<Response>
   /** Resolves when it has ended. */
   readonly ended: Promise<Exit>
   /** Runs a command that finds this agent. */
@@ -35,7 +40,7 @@ export async function startAgent(
   const terminal = new Terminal(world, { env })
   const argv = ['agent', '--dev', '--name', 'ann', '--http', '127.0.0.1:0', ...words]
   const ended = run(argv, terminal.io, partsOf(world))
-  await terminal.until(({ log, err }) => log.includes('"started"') || err !== '')
+  await terminal.until(({ log, err }) => /"started"|events:/.test(log) || err !== '')
   const [entry] = runningAgents(stateFolder(env, process.platform), process.platform)
   const token = entry === undefined ? '' : readToken(entry.tokenFile, process.platform)
   return {
@@ -44,6 +49,11 @@ export async function startAgent(
     url: entry?.url ?? '',
     token,
     env,
+    read: (path, init = {}) =>
+      fetch(new URL(path, entry?.url), {
+        ...init,
+        headers: { Authorization: `Bearer ${token}`, ...init.headers },
+      }),
     ended,
     ask: (asked, options = {}) =>
       runWords(asked, world, { ...options, env: { ...env, ...options.env } }),

@@ -40,15 +40,13 @@ Every agent serves this API on \`127.0.0.1:7980\`, or on the next free port. So 
 \`serveAgent\`. \`--http ADDRESS\` changes the address, and \`--http off\` switches the API off.
 
 \`\`\`sh
-curl http://127.0.0.1:7980/v1/members
 TOKEN=$(cat ~/.local/state/hearsay/agents/*.token) # where one agent runs
-curl -X POST http://127.0.0.1:7980/v1/events \\
-  -H "Authorization: Bearer $TOKEN" -H 'Content-Type: application/json' \\
-  -d '{"name":"deploy","payload":"v42"}'
-curl -X PUT 'http://127.0.0.1:7980/v1/state/own/keys/role?ttlMs=60000' \\
-  -H "Authorization: Bearer $TOKEN" -H 'Content-Type: text/plain' -d search
-curl -H 'Accept: text/plain' http://127.0.0.1:7980/v1/state/own/keys/role
-curl -N 'http://127.0.0.1:7980/v1/events?last=10' # until Ctrl-C
+api() { echo "Authorization: Bearer $TOKEN" | curl -H @- "$@"; } # keeps the token out of the list of processes
+api http://127.0.0.1:7980/v1/members
+api -X POST http://127.0.0.1:7980/v1/events -H 'Content-Type: application/json' -d '{"name":"deploy","payload":"v42"}'
+api -X PUT 'http://127.0.0.1:7980/v1/state/own/keys/role?ttlMs=60000' -H 'Content-Type: text/plain' -d search
+api -H 'Accept: text/plain' http://127.0.0.1:7980/v1/state/own/keys/role
+api -N 'http://127.0.0.1:7980/v1/events?last=10' # until Ctrl-C
 \`\`\`
 
 [Access](#access) · [Requests](#requests) · [Answers](#answers) · [Limits](#limits) · [Parameters](#parameters) · [Shapes](#shapes)`
@@ -69,11 +67,8 @@ const anchorOf = (heading: string) =>
 
 const RULES = `## Access
 
-| scope | on this machine | from other machines |
-| --- | --- | --- |
-| \`open\` | no token | no token |
-| \`read\` | no token | token |
-| \`write\`, \`admin\` | token | token |
+All routes need the token, except those of the scope \`open\`. \`--no-http-token-for-reads\` also opens the scope \`read\` on loopback.
+\`--http-metrics ADDRESS:PORT\` serves only \`/v1/live\`, \`/v1/ready\` and \`/v1/metrics\` on a second port, without the token.
 
 Send the token in the header \`Authorization: Bearer TOKEN\`. The agent creates a new one at each start, unless
 \`--http-token-file\` names a file for it. [Where it is stored](configuration.md#the-token-of-the-http-api)

@@ -47,7 +47,7 @@ export async function addDatabase(copy: Copy): Promise<void> {
       write(`release-${release}/${at + 1}_step.sql`, `-- Up Migration\n${sql}`)
   }
   const service = `import { addToCart } from './jobs.mjs'
-${replaced(copy.read('service.mjs'), /(?=\['\/metrics')/, "['/cart', addToCart(node)], ")}`
+${replaced(copy.read('service.mjs'), /(?=\['\/readyz')/, "['/cart', addToCart(node)], ")}`
   write('service.mjs', service)
   const byKey =
     "node.once('migrate ' + process.env.RELEASE, migrate, { ttlMs: 3_600_000, wait: true, signal })"
@@ -86,7 +86,7 @@ export class Shop implements AsyncDisposable {
     await this.db.query(RECORDS)
     for (const number of [0, 1, 2]) {
       const flags = `--label shop --bind localhost --join localhost --name store-${number}`
-      const command = `node_modules/.bin/hearsay agent ${flags} --http localhost:${7980 + number}`
+      const command = `node_modules/.bin/hearsay agent ${flags} --http localhost:${7980 + number} --no-http-token-for-reads`
       await this.#start(command, {}).prints(/http:\/\//)
     }
     await this.ready(...[0, 1, 2].map(() => this.start(1, main)))

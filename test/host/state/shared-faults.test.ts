@@ -19,7 +19,7 @@ async function pair(seed: number) {
     seed,
     options: (name) => (name === 'n2' ? { logger } : {}),
   })
-  const faults = () => lines.filter(({ fields }) => 'err' in fields)
+  const faults = () => lines.filter(({ fields }) => 'err' in fields || 'problem' in fields)
   return { cluster, writer: cluster.node('n1').state, reader: cluster.node('n2').state, faults }
 }
 
@@ -68,7 +68,9 @@ test('a codec that cannot read is in the log once a map, however often it is ask
   await writer.map('notes').set('k', 1)
   await cluster.run(1000)
   for (let i = 0; i < 5; i++) expect(reader.map('notes', { codec }).get('k')).toBeUndefined()
-  expect(faults()).toMatchObject([{ level: 'warn', fields: { map: 'notes', err: error } }])
+  expect(faults()).toMatchObject([
+    { level: 'warn', fields: { map: 'notes', problem: 'the codec threw Error' } },
+  ])
   expect(cluster.node('n2').metrics().state_unreadable_total).toBe(5)
   await cluster.close()
 })

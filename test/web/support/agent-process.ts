@@ -31,6 +31,7 @@ export async function startAgent({
     PROGRAM,
     'agent',
     '--dev',
+    '--no-http-token-for-reads',
     '--name',
     name,
     '--label',

@@ -46,7 +46,7 @@ export const hearsay: Program = {
     process.execPath,
     AGENT,
     'agent',
-    '--plaintext',
+    ...['--plaintext', '--no-http-token-for-reads'],
     ...['--name', nameOf(host), '--bind', addressOf(net, host), '--http', '127.0.0.1:7980'],
     ...['--join', addressOf(net, 1), '--join', addressOf(net, 2), '--log-format', 'json'],
   ],

@@ -21,7 +21,7 @@ const KINDS = {
   store: {
     manifest: 'deploy/kubernetes/store.yaml',
     words: [CLI, 'agent'],
-    probe: '7980/v1/ready',
+    probe: '9464/v1/ready',
   },
 } as const
 

@@ -2,7 +2,7 @@
 
 import type { Message, MessageHeaders, TypedMessage } from '../../api/messages-api.ts'
 import { payloadText } from '../../base/payload.ts'
-import { configError, show } from '../../base/texts.ts'
+import { configError } from '../../base/texts.ts'
 
 /** `console.log` shows so much of a payload. */
 const SHOWN_LENGTH = 200
@@ -69,7 +69,7 @@ export class ReceivedMessage extends RawMessage implements TypedMessage<unknown>
 function whyNotJson({ payload, text }: Message): string {
   return text === ''
     ? `${payload.length} bytes that are not UTF-8, such as UTF-16 or binary data; send UTF-8, or read payload`
-    : `${show(text)}, which is not JSON; read text or payload, or use a codec such as codecs.text()`
+    : `${payload.length} bytes of text that is not JSON; read text or payload, or use a codec such as codecs.text()`
 }
 
 /** A message that has passed a codec or a schema. */

@@ -4,7 +4,7 @@ import { equalBytes, HearsayError } from '../../../core/index.ts'
 import type { MessageType } from '../../api/messages-api.ts'
 import type { Codec } from '../../api/shared-api.ts'
 import { checkedCodec, codecOf } from '../../base/codecs.ts'
-import { failureText } from '../../base/failure.ts'
+import { failureText, unreadableText } from '../../base/failure.ts'
 import { checkNames } from '../../base/option-names.ts'
 import { configError } from '../../base/texts.ts'
 import { DecodedMessage, type ReceivedMessage } from '../messages/message.ts'
@@ -105,9 +105,8 @@ export class Format {
     try {
       return new DecodedMessage(message, this.#decode(message.payload))
     } catch (error) {
-      const problem = failureText(error)
-      this.#warnings.invalid(message, this.#subject, problem)
-      return problem
+      this.#warnings.invalid(message, this.#subject, unreadableText(error))
+      return failureText(error)
     }
   }
 

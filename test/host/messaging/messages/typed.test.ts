@@ -118,7 +118,7 @@ describe('types', () => {
     const answer = await cluster.complete(a.request<number[], number[]>('n2', 'echo', [1]))
     expect(answer.value[0]).toBe(1)
     const text = await cluster.complete(a.request('n2', 'echo', 'hello'))
-    expect(() => text.value).toThrow('n2 sent "hello", which is not JSON')
+    expect(() => text.value).toThrow('n2 sent 5 bytes of text that is not JSON')
     expectTypeOf(['x', 'y'].map(a.topic)).toExtend<Topic[]>()
     expectTypeOf<ReturnType<typeof a.topic>>().toEqualTypeOf<Topic>()
   })
