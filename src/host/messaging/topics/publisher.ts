@@ -58,8 +58,8 @@ export interface PublisherParts {
   readonly roles: MemberRoles
   readonly sender: Sender
   readonly tree: TreeSender
-  /** Sends this node's meta to a few members, before it returns. */
-  readonly tellWitnesses: () => void
+  /** Sends this node's meta to another member, before it returns. */
+  readonly tellWitness: () => void
   /** Asks a member whether it subscribes. Undefined without an answer. */
   readonly ask: (member: string, topic: string) => Promise<boolean | undefined>
 }
@@ -70,7 +70,7 @@ export class Publisher {
   /** Why this node publishes no more. */
   closed: Error | undefined
   readonly #parts: PublisherParts
-  #hasToldWitnesses = false
+  #hasToldWitness = false
   #burstBytes = 0
   #nextIteration: Promise<void> | undefined
   #unsampled = 0
@@ -204,10 +204,10 @@ export class Publisher {
     }
     if (channels.hasListener(topic)) sender.pass(selfName, withoutSequence(message), IGNORED)
     publication?.copy?.release()
-    if (this.#hasToldWitnesses) return
+    if (this.#hasToldWitness) return
     // The process may end before its message leaves. Subscribers then need the mark of a publisher to report a gap.
-    this.#hasToldWitnesses = true
-    this.#parts.tellWitnesses()
+    this.#hasToldWitness = true
+    this.#parts.tellWitness()
   }
 
   #publication(topic: string, whole: Parcel, atMs: Millis, bodyCopy?: BodyCopy): Publication {

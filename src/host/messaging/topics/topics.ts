@@ -114,7 +114,7 @@ export class Topics {
       ...parts,
       direct: this.#direct,
       tree: this.#treeSender,
-      tellWitnesses: () => witnesses.tellTwo(),
+      tellWitness: () => witnesses.tellOne(),
       ask: (member, topic) => this.#ask(member, topic, {}),
     })
     this.#subscriptions = new Subscriptions({

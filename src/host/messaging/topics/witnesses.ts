@@ -72,12 +72,12 @@ export class Witnesses {
     return wasAnswering ? answered : undefined
   }
 
-  /** Sends it to only two of them, which pass it on if this process ends at once. */
-  tellTwo(): void {
+  /** Sends it to only one of them, which passes it on if this process ends at once. */
+  tellOne(): void {
     const { commands, links, selfName } = this.#parts
     const names = this.#of(selfName)
       .filter((name) => links.canReach(name))
-      .slice(0, 2)
+      .slice(0, 1)
     if (names.length > 0) commands.tell({ kind: 'send-meta', names, copies: 1 })
   }
 
