@@ -3,8 +3,9 @@
 import type { Node, NodeEvent, NodeOptions } from './host/index.ts'
 
 /**
- * Starts a node. Resolves when its sockets are open, and joins the others in the background. Rejects with
- * `HEARSAY_CONFIG`, which lists every wrong option, with `HEARSAY_BIND_FAILED`, or with `HEARSAY_DATA_DIR`.
+ * Starts a node. Resolves when it has joined its cluster and has the shared values, or is the first member. After 90 s
+ * plus `aloneAfterMs`, it rejects with `HEARSAY_TIMEOUT` and the cause. It also rejects with `HEARSAY_CONFIG`, which lists
+ * every wrong option, with `HEARSAY_BIND_FAILED`, or with `HEARSAY_DATA_DIR`. A rejection leaves nothing open.
  * @example
  * import { createNode } from 'hearsay'
  *

@@ -30,7 +30,6 @@ app.put('/prices/:article/:price', async ({ params: { article, price } }, respon
   response.json({ price: Number(price) })
 })
 
-await node.ready()
 const server = app.listen(Number(PORT), HOST, () => {
   console.log(`${node.name}: http://${HOST}:${server.address().port}`)
 })

@@ -10,7 +10,6 @@ const { DATA, PORT = '3000' } = process.env
 const options = { label: 'visits', bind: 'localhost', join: 'localhost' }
 const node = await (DATA ? createNodeIn(DATA, options) : createNode(options))
 node.on('member-failed', ({ why }) => console.log(`${node.name}: ${why.advice}`))
-await node.state.ready({ required: true }) // the visits of the others are here now
 const visits = node.state.counter('visits')
 
 const server = createServer(async (_request, response) => {

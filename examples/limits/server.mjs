@@ -8,7 +8,6 @@ import { expressStore } from 'hearsay/limits'
 const { PORT = '3001', HOST = 'localhost' } = process.env
 
 const node = await createNode({ label: 'limits', bind: 'localhost', join: 'localhost' })
-await node.ready()
 
 const app = express()
 app.use(rateLimit({ windowMs: 60_000, limit: 30, store: expressStore(node, 'api') }))

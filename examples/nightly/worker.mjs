@@ -6,7 +6,6 @@ const { EVERY_S = '10' } = process.env // 86400 for a nightly job, at midnight U
 const everyMs = Number(EVERY_S) * 1000
 
 const node = await createNode({ label: 'nightly', bind: 'localhost', join: 'localhost' })
-await node.ready()
 schedule()
 
 function schedule() {

@@ -19,6 +19,7 @@ export async function serve(signal) {
     keyring: HEARSAY_KEY.trim().split(/[\s,]+/), // the first key encrypts, and all decrypt
     bind: HOST,
     join: HEARSAY_JOIN.split(','),
+    waitUntilReady: false, // so that `hearsay doctor` can ask this process during its start
   })
   const server = createShop(node)
   let schedule
@@ -27,7 +28,7 @@ export async function serve(signal) {
     // The metrics name your jobs, locks and topics, so they have a port of their own.
     if (METRICS_PORT) createServer(metrics(node)).listen(Number(METRICS_PORT), HOST).unref()
     // The limit outlasts a DNS cache, and a start with little CPU time.
-    await node.state.ready({ required: true, timeoutMs: 150_000, signal })
+    await node.ready({ timeoutMs: 150_000, signal })
     // Each process runs the tool, since only the database knows which steps it has.
     await node.lock('migrate', migrate, { timeoutMs: 3_600_000, signal })
 

@@ -9,8 +9,8 @@
 // Invariant: a part refers only to parts that exist when it is built. If it has news for a later part,
 // that part listens to it. Nothing runs before `runtime.ts` starts the driver.
 
+import { isLoopbackHost } from '../core/base/address.ts'
 import type { Config, Millis } from '../core/index.ts'
-import type { Waiting } from './api/waiting-api.ts'
 import { Commands } from './base/async/commands.ts'
 import { EffectCalls } from './base/async/effect-calls.ts'
 import { Emitter } from './base/emitter.ts'
@@ -20,11 +20,11 @@ import { Driver } from './driver.ts'
 import { guardedClock } from './guarded-clock.ts'
 import { FirstContact } from './members/first-contact.ts'
 import { Founding } from './members/founding.ts'
-import { LocalProjects } from './members/local-projects.ts'
 import { MemberLog } from './members/member-log.ts'
 import { aliveCount, Reader } from './members/member-reads.ts'
 import { Readiness } from './members/readiness.ts'
 import { Joining } from './members/seed-joiner.ts'
+import { checkSeed, isAnonymous } from './members/seed-report.ts'
 import { SeedSearch } from './members/seed-search.ts'
 import { Broadcasting } from './messaging/events/broadcasting.ts'
 import { Hub } from './messaging/events/hub.ts'
@@ -84,16 +84,17 @@ function addBase(given: NodeParts) {
 }
 
 function addJoining(parts: ReturnType<typeof addBase>) {
-  const { clock, limits, logger, machine, seeds, selfName } = parts
+  const { clock, config, limits, machine, seeds, selfName } = parts
   const alive = () => aliveCount(machine)
   const search = new SeedSearch(parts)
-  const projects = new LocalProjects(parts)
   const joining = new Joining({
     ...parts,
     hasOthers: () => alive() > 1,
     dialled: () => machine.dialled(),
     isSeed: () => search.isSelfSeed,
-    ownFailures: (failures) => projects.ownFailures(failures),
+    hasLabel: config.label !== '',
+    isAnonymous: isAnonymous(parts),
+    isLocal: isLoopbackHost(config.advertise.host),
   })
   joining.resolved.on((targets, { isWhole }) => isWhole && search.seedsResolved(targets))
   const readiness = new Readiness({
@@ -105,14 +106,7 @@ function addJoining(parts: ReturnType<typeof addBase>) {
     seedsText: () => joining.lateText,
   })
   joining.roundEnded.on((result) => readiness.roundEnded(result))
-  const gate = new JoinGate({
-    clock,
-    logger,
-    limits,
-    isJoining: () => readiness.isJoining,
-    lateText: () => readiness.lateText(undefined),
-  })
-  joining.allTried.on(() => gate.allSeedsTried())
+  const gate = new JoinGate({ clock, limits, lateText: () => readiness.lateText(undefined) })
   return { ...parts, search, joining, readiness, gate }
 }
 
@@ -157,7 +151,7 @@ function addMessaging(parts: ReturnType<typeof addNetwork>) {
   messenger.gap.on((topics) => hub.emit({ kind: 'gap', atMs: reader.unixMs(), missed: 0, topics }))
   const separation = new Separation({
     ...parts,
-    joinedMs: () => readiness.joinedMs,
+    joinedMs: () => readiness.caughtUpMs,
     onGap: () => hub.emitPossibleGap(messenger.topics.subscribed()),
   })
   const broadcasting = new Broadcasting({
@@ -175,6 +169,7 @@ function addMessaging(parts: ReturnType<typeof addNetwork>) {
   const founding = new Founding({
     ...parts,
     requests: messenger.requests,
+    hasValues: () => readiness.hasValues,
     onEnd: () => readiness.memberChanged(),
   })
   joining.resolved.on((targets, extent) => founding.seedsResolved(targets, extent))
@@ -187,6 +182,7 @@ function addSharing(parts: ReturnType<typeof addMessaging>) {
   const state = stateOf(parts)
   const coordination = new Coordination({
     ...parts,
+    joined: (waiting) => readiness.wait({ isJoinEnough: true, ...waiting }, 'joining the cluster'),
     ready: (waiting) => readiness.wait(waiting, 'joining the cluster'),
     mayBeSought: () => joining.mayBeSought,
     isUnusedPort: (address) => joining.isUnusedPort(address),
@@ -201,33 +197,31 @@ function addSharing(parts: ReturnType<typeof addMessaging>) {
 
 function stateOf(parts: ReturnType<typeof addMessaging>): StateOfNode {
   const { aloneAfterMs, clock, commands, driver, faults, joining, logger, machine } = parts
-  const { limits, messenger, persistence, reader, readiness, selfName } = parts
+  const { gate, limits, messenger, persistence, reader, readiness, selfName } = parts
   const peerNames = () => reader.peerNames()
   const settled = () => persistence.settled()
-  const isJoining = () => readiness.isJoining
-  // Only `sync()` passes this timeout on to the application.
-  const joined = (waiting: Waiting) => readiness.wait(waiting, 'sync: joining the cluster')
   return new StateOfNode({
-    ...new StateCommands({
-      config: parts.config,
-      effects: parts.effects,
-      commands,
+    ...new StateCommands({ ...parts, settled, peerNames }),
+    ...{
+      aloneAfterMs,
       clock,
+      effects: parts.effects,
       faults,
+      gate,
       limits,
-      settled,
+      logger,
       peerNames,
-      isJoining,
-      joined,
-    }),
-    ...{ aloneAfterMs, clock, faults, joined, limits, logger, peerNames, selfName },
-    effects: parts.effects,
+      selfName,
+    },
+    joined: (waiting) => readiness.wait({ isJoinEnough: true, ...waiting }, 'joining the cluster'),
+    ready: (waiting) => readiness.wait(waiting, 'joining the cluster'),
+    isBlocked: async (address) => (await checkSeed(commands, address)) === 'silent',
     reads: machine.state,
     request: messenger.request,
     onRequest: messenger.onRequest,
     memberView: (name) => machine.memberView(name),
-    joinedMs: () => readiness.joinedMs,
-    mayBeSought: () => joining.mayBeSought,
+    caughtUpMs: () => readiness.caughtUpMs,
+    mayBeSought: () => joining.mayMissMembers,
     wallOffsetMs: () => driver.wallOffsetMs,
     unixMs: () => reader.unixMs(),
     isDevelopment: parts.isDevelopment === true,

@@ -149,8 +149,14 @@ class Hearsay implements Node {
     this.views = new CallTable(limits, 'views').counted(views)
     this.coverage = new CallTable(limits, 'coverage').counted(coverage)
     const { holders, ownership, locks, once, singletons, tables } = parts.coordination
-    this.owner = ownership.owner
-    this.owners = ownership.owners
+    this.owner = (key, filter) => {
+      parts.gate.checkRead('owner')
+      return ownership.owner(key, filter)
+    }
+    this.owners = (key, count, filter) => {
+      parts.gate.checkRead('owners')
+      return ownership.owners(key, count, filter)
+    }
     this.onOwner = ownership.onOwner
     this.once = once.once
     this.claim = once.claim

@@ -36,6 +36,8 @@ export interface NodeParts {
   /** The seeds that list the instances for the council, if they are not those of the join. Only virtual clusters set it. */
   readonly listedBy?: readonly string[] | undefined
   readonly aloneAfterMs?: Millis | undefined
+  /** The application gets the node only when it is ready. */
+  readonly waitUntilReady?: boolean | undefined
   readonly splitBrain?: 'allow' | undefined
   /** The key is the user's automatic one, which other projects on this machine may lack. */
   readonly hasAutomaticKey?: boolean | undefined

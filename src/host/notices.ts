@@ -2,6 +2,7 @@
 
 import type { Notice } from '../core/index.ts'
 import type { Assembly } from './assembly.ts'
+import { nextIteration } from './base/async/waiting.ts'
 import type { MemberChange } from './base/part.ts'
 import { memberEvent, TRACE_EVENT } from './messaging/events/node-events.ts'
 
@@ -68,6 +69,19 @@ function afterWrites(
 ): void {
   if (author === undefined) pass()
   else messenger.writes.passEvent(author, { marks, from, pass })
+}
+
+/** The application can listen only once `createNode` has resolved, so it then gets the joins that it has missed. */
+export async function repeatJoins({ clock, hub, reader, readiness, selfName }: Assembly) {
+  await readiness.wait({}, 'ready')
+  const earlier = new Set(reader.members({}).map(({ name }) => name))
+  await nextIteration(clock)
+  if (!hub.wants('member-join')) return
+  for (const member of reader.members({})) {
+    const isLiving = member.status === 'alive' || member.status === 'suspect'
+    if (isLiving && earlier.has(member.name) && member.name !== selfName)
+      hub.emitUnlogged({ kind: 'member-join', atMs: reader.unixMs(), member, rejoin: false })
+  }
 }
 
 function emitMemberEvents({ hub, reader }: Assembly, notice: MemberChange): void {

@@ -7,11 +7,10 @@ import type { Unfinished } from './api/waiting-api.ts'
 import type { Assembly } from './assembly.ts'
 import { ENDED, onAbort } from './base/async/on-abort.ts'
 import { OpenListeners } from './base/async/open-listeners.ts'
-import { IGNORED } from './base/async/waiting.ts'
 import { Deadlines } from './base/deadline.ts'
 import { isError } from './base/thrown.ts'
 import { type LeavingParts, leaveCluster } from './leaving.ts'
-import { passNotice } from './notices.ts'
+import { passNotice, repeatJoins } from './notices.ts'
 
 export class Runtime {
   readonly #parts: Assembly
@@ -44,18 +43,27 @@ export class Runtime {
     })
     persistence.begin()
     commands.tell({ kind: 'start', runId })
-    if (parts.readiness.isJoining) this.#openGateWhenReady()
-    else gate.open()
+    if (parts.readiness.hasValues) gate.open()
+    else void this.#openGateWhenCaughtUp()
+    // Only the end of the node rejects this.
+    if (parts.waitUntilReady && parts.seeds.length > 0) repeatJoins(parts).catch(() => {})
     parts.joining.run()
     parts.coordination.start()
     parts.told?.start((address) => tunnels.move(address))
     this.#ignoreSignal = signal && onAbort(signal, () => void this.close())
   }
 
-  #openGateWhenReady(): void {
-    const { gate, readiness } = this.#parts
-    const stop = readiness.await(undefined, { ...IGNORED, resolve: () => gate.nodeReady() })
-    void gate.opened.then(stop)
+  async #openGateWhenCaughtUp(): Promise<void> {
+    const { gate, readiness, state } = this.#parts
+    readiness.expectValues(() => state.catchingUp.lateText)
+    try {
+      await state.catchingUp.atStart()
+      if (this.#closing !== undefined) return
+      gate.open()
+      readiness.valuesArrived()
+    } catch (error) {
+      if (this.#closing === undefined) this.#fail(error)
+    }
   }
 
   counters(): Readonly<Record<string, number>> {
@@ -107,13 +115,13 @@ export class Runtime {
     return unfinished
   }
 
-  /** Whether this node has made calls, written shared values or sent events before its join has ended. */
+  /** Whether this node has made calls before it was ready, or holds values from its disk. */
   #needsJoin(): boolean {
-    const { broadcasting, contact, gate, machine, readiness } = this.#parts
+    const { contact, gate, machine } = this.#parts
     // Packets that were sent before any member has answered may have to be sent again by TCP.
     if (contact.problem !== undefined && machine.counters().user_copies_sent_total) return true
-    if (gate.isOpen && !readiness.isJoining) return false
-    if (gate.waiting.messages > 0 || broadcasting.isBusy) return true
+    if (gate.isOpen) return false
+    if (gate.waiting.messages > 0) return true
     return machine.state.stats().shared !== undefined || machine.queued().user > 0
   }
 

@@ -1,5 +1,5 @@
-// Opens a node on Node.js: checks the options, binds the sockets, chooses name and address, and
-// starts a core. It does not wait until the node has joined, so it always returns soon.
+// Opens a node on Node.js: checks the options, binds the sockets, chooses name and address,
+// starts a core, and waits until the node is ready.
 
 import { hostname } from 'node:os'
 import {
@@ -17,6 +17,7 @@ import { bindContext } from '../host/base/async/context.ts'
 import { ofProcess } from '../host/base/copies.ts'
 import { throwIfAborted } from '../host/base/signals.ts'
 import {
+  awaitStart,
   type Clock,
   isObject,
   type Logger,
@@ -64,7 +65,7 @@ export interface OpenExtras {
   readonly seed?: number | undefined
 }
 
-/** Binds and starts a node. Rejects with `HEARSAY_CONFIG`, `HEARSAY_BIND_FAILED` or `HEARSAY_DATA_DIR`. */
+/** Binds and starts a node. Rejects with `HEARSAY_CONFIG`, `HEARSAY_BIND_FAILED`, `HEARSAY_DATA_DIR` or `HEARSAY_TIMEOUT`. */
 export async function openNode(
   options: NodeOptions,
   makeMachine: MakeMachine,
@@ -78,12 +79,12 @@ export async function openNode(
   const opening: Opening = { plan, self, logger, clock, makeMachine, extras }
   // Before the sockets: the new generation must be stored before other members can see it.
   const opened = await openedFolder(opening)
-  try {
-    return await openOn(opened, opening)
-  } catch (error) {
+  const node = await openOn(opened, opening).catch(async (error) => {
     await opened?.disk.close()
     throw error
-  }
+  })
+  if (plan.waitUntilReady) await awaitStart(node, plan)
+  return node
 }
 
 interface Opening {

@@ -35,11 +35,13 @@ import { seedProblem } from './resolve.ts'
 import { FUNCTION_SEED } from './seed-function.ts'
 
 const WAIT_MS_MAX = 600_000
+const UNSET_JOIN =
+  'join: undefined, so this node would look for no other member, and run every job itself; set the variable that it comes from, or pass [] for a node without seeds'
 
 const HOST_OPTIONS: readonly string[] = [
   ...['name', 'bind', 'advertise', 'label', 'keyring', 'join', 'tags', 'meta', 'profile'],
   ...['application', 'allow', 'logger', 'leaveTimeoutMs', 'signal', 'state', 'aloneAfterMs'],
-  ...['tracing', 'splitBrain', 'plaintext'],
+  ...['tracing', 'splitBrain', 'plaintext', 'waitUntilReady'],
 ]
 const KNOWN: readonly string[] = [...HOST_OPTIONS, ...Object.keys(optionTable)]
 
@@ -57,6 +59,7 @@ export function readOptions(options: NodeOptions): Plan {
     seeds: seedsOf(options.join, report),
     findSeeds: typeof options.join === 'function' ? options.join : undefined,
     aloneAfterMs: waitOf('aloneAfterMs', options.aloneAfterMs, report),
+    waitUntilReady: options.waitUntilReady !== false,
     logger: loggerOptionOf(options.logger, report),
     leaveTimeoutMs: waitOf('leaveTimeoutMs', options.leaveTimeoutMs, report) ?? LEAVE_TIMEOUT_MS,
     signal: signalOf(options.signal, report),
@@ -67,6 +70,9 @@ export function readOptions(options: NodeOptions): Plan {
     core: coreOptionsOf(options, report),
   }
   if (plan.hasAutomaticKey) for (const problem of protectionProblems(plan)) report(problem)
+  if ('join' in options && options.join === undefined) report(UNSET_JOIN)
+  if (typeof (options.waitUntilReady ?? true) !== 'boolean')
+    report(`waitUntilReady: true or false expected, got ${show(options.waitUntilReady)}`)
   for (const problem of splitBrainProblems(plan.splitBrain)) report(problem)
   for (const problem of tracingProblems(plan.tracing)) report(problem)
   for (const problem of coreProblems({ ...plan.core, name: plan.name ?? 'x' })) report(problem)

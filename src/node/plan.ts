@@ -11,6 +11,7 @@ export interface Plan {
   readonly seeds: readonly string[]
   readonly findSeeds: FindSeeds | undefined
   readonly aloneAfterMs: number | undefined
+  readonly waitUntilReady: boolean
   readonly splitBrain?: NodeOptions['splitBrain']
   readonly logger: LoggerOption | undefined
   readonly leaveTimeoutMs: number

@@ -75,8 +75,10 @@ test('writes of shared values are recorded and replayed; merges of the applicati
   const lines: string[] = []
   const a = start('a', 1, lines)
   const b = start('b', 2)
-  await settled()
-  clock.run(1_000)
+  for (let step = 0; step < 20; step++) {
+    await settled()
+    clock.run(50)
+  }
   const { state } = a.node
   void state.map('m').set('k', 1)
   void state.max('x').offer(0.1)

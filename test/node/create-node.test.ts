@@ -132,7 +132,7 @@ test('an async callback that rejects stops neither the node nor the process', as
 
 test('aloneAfterMs without join causes a warning', async () => {
   const lines: string[] = []
-  await create({ name: 'a', join: undefined, aloneAfterMs: 10_000, logger: loggerInto(lines) })
+  await create({ name: 'a', join: [], aloneAfterMs: 10_000, logger: loggerInto(lines) })
   expect(lines).toContainEqual(expect.stringMatching(/^warn .*join is empty/))
 })
 

@@ -103,22 +103,21 @@ describe('on the ports of localhost', () => {
       { label: 'project-b', keyring: [OTHER_KEY] },
     ],
     [{ label: 'project-a', plaintext: true }, { label: 'project-b' }],
-    [
-      { label: '', keyring: [KEY] },
-      { label: '', keyring: [OTHER_KEY] },
-    ],
   ])('a project with %j does not keep one with %j from starting', async (one, other) => {
     await (await create({ ...local, ...one })).ready()
     const node = await create({ ...local, ...other })
     expect(await node.ready()).toEqual({ size: 1, alone: true })
   })
 
-  test('a node starts beside another key of its label, and warns', async () => {
+  test('a node does not start beside another key of its label', async () => {
     const lines: string[] = []
     await create({ ...local, label: 'project-c', keyring: [KEY] })
-    const node = await create({ ...local, label: 'project-c', logger: loggerInto(lines) })
-    expect(await node.ready()).toEqual({ size: 1, alone: true })
-    await expect.poll(() => lines.join()).toContain('the same label and another key')
+    const logger = loggerInto(lines)
+    const node = await create({ ...local, label: 'project-c', logger, waitUntilReady: false })
+    await expect
+      .poll(() => lines.join(), { timeout: 10_000 })
+      .toContain('compare label and keyring')
+    await expect(node.ready({ timeoutMs: 10 })).rejects.toThrow('its key differs')
   })
 })
 

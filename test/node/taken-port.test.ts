@@ -23,7 +23,7 @@ test.for([
       skip('port 7946 is in use, and may become free during the test'),
     )
     const join = await otherProgram(0)
-    const node = await create({ bind, join })
+    const node = await create({ bind, join, waitUntilReady: false })
     const advice = `took port ${node.bound.split(':')[1]}, since 7946 was not free`
     const calls = [
       node.join(join),

@@ -49,6 +49,7 @@ const CASES_MIN = {
   'presence lists the connections': 140,
   'presence ends in time': 5,
   'ready process has the store': 35,
+  'no answer before the join': 35,
   'process becomes ready': 40,
   'failed start names the silent member': 3,
   'ready process has the writes before its start': 5,

@@ -95,9 +95,7 @@ export class Deployments {
   }
 
   async #areReady(runs: readonly Run[]): Promise<boolean> {
-    const outcomes = await Promise.allSettled(
-      runs.map(({ node }) => node.state.ready({ required: true })),
-    )
+    const outcomes = await Promise.allSettled(runs.map(({ node }) => node.state.ready()))
     return outcomes.every(({ status }) => status === 'fulfilled')
   }
 

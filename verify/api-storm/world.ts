@@ -155,6 +155,11 @@ export class World {
     return this.runs.filter((run) => run.stopMs === NEVER && run.pausedUntilMs < this.nowMs)
   }
 
+  /** The active processes that are ready, and so may read. */
+  get readers(): readonly Run[] {
+    return this.active.filter(isReady)
+  }
+
   /** The active processes that run an application. */
   get callers(): readonly Run[] {
     return this.active.filter(({ role }) => role !== 'agent')
@@ -320,6 +325,8 @@ export class World {
     this.violations.push({ rule, what: `${subject} at ${Math.round(cause.atMs)} ms ${text}` })
   }
 }
+
+export const isReady = ({ readyMs }: Run): boolean => readyMs < NEVER
 
 /** Two workers get each other's events and values, but no messages. */
 export function areWorkers(one: Run, other: Run): boolean {

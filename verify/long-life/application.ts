@@ -21,7 +21,7 @@ export class Application {
 
   async start(): Promise<void> {
     const node = this.#node
-    await node.state.ready({ required: true })
+    await node.ready()
     this.#limits.init({ windowMs: 60_000 })
     node.onRequest('echo', ({ payload }) => payload)
     node.channel('notes').on(ignore)

@@ -78,9 +78,9 @@ const rows: readonly Row[] = [
     },
     defect: 'sends calls as soon as one seed has answered, which may have just started itself',
     aim: 'recovers',
-    file: 'host/messaging/messages/join-gate.ts',
-    find: 'if (this.#hasTriedAllSeeds) this.open()',
-    replace: 'if (this.#isReady) this.open()',
+    file: 'host/members/seed-joiner.ts',
+    find: '!this.#hasTriedAll)',
+    replace: 'false)',
   },
   {
     name: 'presence-outlives-process',

@@ -20,6 +20,32 @@ export const deploymentMutants: readonly Mutant[] = [
     ],
   },
   {
+    name: 'ready-without-the-values',
+    situation: { workloads: ['starts'], faults: SURGE, storeKeys: 2000 },
+    defect: 'ends its start as soon as it has joined',
+    aim: 'delivery',
+    patches: [
+      {
+        file: 'host/state/state-ready.ts',
+        find: 'if (reachablePeers(parts).length === 0) return',
+        replace: 'if (reachablePeers(parts).length >= 0) return',
+      },
+    ],
+  },
+  {
+    name: 'reads-before-the-join',
+    situation: { workloads: ['starts'], faults: SURGE },
+    defect: 'answers reads from its empty store while it joins',
+    aim: 'delivery',
+    patches: [
+      {
+        file: 'host/messaging/messages/join-gate.ts',
+        find: 'if (this.mayRead) return',
+        replace: 'if (!this.#hasEndedEarly) return',
+      },
+    ],
+  },
+  {
     name: 'join-delays-keys',
     situation: { workloads: ['starts'], faults: SURGE },
     defect: 'waits two seconds after its join before it asks for a key',

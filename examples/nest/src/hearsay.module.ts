@@ -7,9 +7,7 @@ export const HEARSAY = Symbol('hearsay')
 
 async function startNode(): Promise<HearsayNode> {
   const logger = new Logger('Hearsay')
-  const node = await createNode({ label: 'nest', bind: 'localhost', join: 'localhost', logger })
-  await node.state.ready({ required: true })
-  return node
+  return await createNode({ label: 'nest', bind: 'localhost', join: 'localhost', logger })
 }
 
 @Module({ providers: [{ provide: HEARSAY, useFactory: startNode }], exports: [HEARSAY] })

@@ -216,7 +216,8 @@ export class AgentLife {
 
 async function startNode({ context, settings, nodeLog, record }: LifeOptions): Promise<Node> {
   try {
-    const options = { ...nodeOptionsOf(settings), logger: nodeLog }
+    // An agent answers probes and `doctor` while it joins.
+    const options = { ...nodeOptionsOf(settings), logger: nodeLog, waitUntilReady: false }
     return await context.parts.createNode(options, record)
   } catch (error) {
     if (!(error instanceof HearsayError)) throw error

@@ -98,7 +98,7 @@ export function nodeOptionsOf(settings: Settings): NodeOptions {
   const dev = isOn(byKey, 'dev')
   const profile = textOf(byKey, 'profile')
   const application = textOf(byKey, 'application')
-  const join = listOf(byKey, 'join') ?? (dev ? ['localhost'] : undefined)
+  const join = listOf(byKey, 'join') ?? (dev ? ['localhost'] : [])
   return {
     ...tunablesOf(byKey),
     name: textOf(byKey, 'name'),

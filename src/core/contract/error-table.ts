@@ -203,10 +203,15 @@ export const errorTable = {
       limit: { cause: 'Too many connections are open.', next: 'Try again later.' },
     },
   },
+  HEARSAY_NOT_READY: {
+    cause: 'You read a shared value or an owner before the node had joined and had the values.',
+    retry: 'Safe.',
+    next: 'Await `node.ready()` first, or leave out `waitUntilReady: false`.',
+  },
   HEARSAY_NO_SUCH_MEMBER: {
     cause: 'This node knows no member with that name.',
     retry: 'Safe: nothing was sent.',
-    next: 'Await `node.ready()`, and take the name from `node.members()`.',
+    next: 'Take the name from `node.members()`.',
   },
   HEARSAY_MEMBER_ALIVE: {
     cause: 'You asked to remove a member that is alive.',

@@ -146,8 +146,8 @@ export type Command =
   | { readonly kind: 'life'; readonly generation: number }
   /** Starts gossiping. The first command of every node, except for `restore`. A random `runId` shows the members a quick restart. */
   | { readonly kind: 'start'; readonly runId?: number | undefined }
-  /** Compares label and key with the node at an address; outcome `seed-checked`. */
-  | { readonly kind: 'check-seed'; readonly address: Address }
+  /** Compares label and key with the node at an address; outcome `seed-checked`. `tellsLabels` takes longer, and can find `other-label`. */
+  | { readonly kind: 'check-seed'; readonly address: Address; readonly tellsLabels?: boolean }
   /**
    * The present addresses of configured seeds, which replace earlier addresses of the same seeds.
    * They are joined now, and retried without end. Outcome `joined` for the dialled addresses, or `ok`
@@ -219,8 +219,6 @@ export type Command =
     }
   /** Sends these writes now; outcome `ok`. */
   | { readonly kind: 'state-flush'; readonly scope: MarkScope }
-  /** Waits until members hold all earlier writes of own or of shared keys; outcome `acknowledged`. */
-  | { readonly kind: 'state-wait'; readonly keys: 'own' | 'shared'; readonly acks: Quorum }
   /** A caller waits for the unsent writes. With `isInTurn`, it made them as soon as its last call had ended. Outcome `ok`. */
   | { readonly kind: 'state-hurry'; readonly isInTurn: boolean }
   /** Begins to hand over the writes made so far, as `leave` does, but admits further ones. Outcome `ok`, at once. */
@@ -289,10 +287,17 @@ export type Outcome =
   | { readonly kind: 'synced'; readonly synced: number; readonly needed: number }
   | { readonly kind: 'event'; readonly event: EventId }
   | { readonly kind: 'rtt'; readonly rttMs: Millis }
-  /** `other-key`: it has our label too. `closed`: it has another label, is busy, or is no node. */
+  /** `other-key`: it has our label too. `closed`: it is busy, or no node. `silent`: it is blocked. */
   | {
       readonly kind: 'seed-checked'
-      readonly finding: 'same-key' | 'other-key' | 'closed' | 'silent' | 'refused' | 'unreachable'
+      readonly finding:
+        | 'same-key'
+        | 'other-key'
+        | 'other-label'
+        | 'closed'
+        | 'silent'
+        | 'refused'
+        | 'unreachable'
     }
   | {
       readonly kind: 'views'
@@ -351,6 +356,8 @@ export interface JoinFailure {
    */
   readonly reason: CloseReason | 'silent' | 'key' | 'version' | 'garbage' | 'error' | 'self'
   readonly detail: string
+  /** It has accepted the connection, and then not answered in time. */
+  readonly isBlocked?: true
 }
 
 /** A reason why other members do not accept this node or its events although it has joined. */

@@ -6,7 +6,12 @@ import { FIRST_BYTE_MS, openPushPull, type PingPurpose } from './port/dialling.t
 import { silenceText } from './port/foreign-clusters.ts'
 import { log, notify, type Parts } from './port/parts.ts'
 import type { ProbeRound, StreamOutcome } from './swim/probe.ts'
-import type { Exchange, PushPullPurpose, SeedFinding } from './tables/open-streams.ts'
+import type {
+  Exchange,
+  PushPullFailure,
+  PushPullPurpose,
+  SeedFinding,
+} from './tables/open-streams.ts'
 
 /** Handles a dialled stream that ended without its answer. */
 export function failed(parts: Parts, exchange: Exchange, reason: CloseReason, detail = ''): void {
@@ -26,6 +31,7 @@ export function failed(parts: Parts, exchange: Exchange, reason: CloseReason, de
   const silent = exchange.isOpen && detail === '' && (reason === 'end' || reason === 'reset')
   if (silent && wasLate(exchange)) return repeatLate(parts, purpose)
   if (silent) return joinFailed(parts, purpose, 'silent', silenceText(parts.wire))
+  if (exchange.isOpen && reason === 'timeout') return reportFailure(parts, purpose, BLOCKED)
   joinFailed(parts, purpose, detail === '' ? reason : 'garbage', detail || DETAIL[reason])
 }
 
@@ -49,6 +55,12 @@ function repeatLate(parts: Parts, purpose: PushPullPurpose): void {
   else joinFailed(parts, purpose, 'reset', LATE_TEXT)
 }
 
+const BLOCKED: PushPullFailure = {
+  reason: 'timeout',
+  detail: 'it accepts connections but does not answer: its process is paused or overloaded',
+  isBlocked: true,
+}
+
 const DETAIL: Readonly<Record<CloseReason, string>> = {
   end: 'the connection closed before the answer was complete',
   refused: 'connection refused: no process listens on this port',
@@ -61,12 +73,17 @@ const DETAIL: Readonly<Record<CloseReason, string>> = {
 /** Reports a failed push/pull to the code that started it, or else to the log. */
 export function joinFailed(
   parts: Parts,
-  { target, ended }: PushPullPurpose,
+  purpose: PushPullPurpose,
   reason: JoinFailure['reason'],
   detail: string,
 ): void {
+  reportFailure(parts, purpose, { reason, detail })
+}
+
+function reportFailure(parts: Parts, { target, ended }: PushPullPurpose, failure: PushPullFailure) {
   parts.counters.add('push_pulls_failed_total')
-  if (ended !== undefined) return ended({ reason, detail })
+  if (ended !== undefined) return ended(failure)
+  const { reason, detail } = failure
   const fields = { with: target.seed, reason, detail }
   log(parts, 'debug', `push-pull:${target.seed}`, 'a push/pull failed', fields)
 }

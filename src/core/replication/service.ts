@@ -17,7 +17,7 @@ import { receiveState } from './handlers.ts'
 import { awaitMark, flushWrites, ownMarks, settleMarks } from './marks.ts'
 import { deleteOwn, setOwn } from './own-keys.ts'
 import { answerPull } from './pull-answers.ts'
-import { finishWrite, settleQuorums } from './quorum.ts'
+import { settleQuorums } from './quorum.ts'
 import { defineCustom, putShared } from './shared-writes.ts'
 import { continueApplying } from './slicing.ts'
 import type { StateParts } from './state-parts.ts'
@@ -39,9 +39,6 @@ export const stateService = {
     'state-put': putShared,
     'state-define': defineCustom,
     'state-delete': deleteOwn,
-    'state-wait'(parts, { keys, acks }, id) {
-      finishWrite(parts, id, keys === 'own' ? parts.state.owned : parts.state.shared, acks)
-    },
     'state-hurry'(parts, { isInTurn }, id) {
       hurryAwaited(parts, isInTurn)
       done(parts, id, DONE)

@@ -73,9 +73,11 @@ export interface NodeOptions extends Partial<Tunables> {
   readonly keyring?: readonly (string | Uint8Array)[] | undefined
   /** In place of `keyring`: no encryption, so anyone who reaches the port can join. For a cluster that has no key, such as one of Serf. Default false. */
   readonly plaintext?: boolean | undefined
-  /** Members to join: `host`, `host:port`, `[v6]:port`, `dns:name[:port]` or `srv:name`, or a function that returns such a list. Names are resolved again at each try, and tries never end. */
+  /** Members to join: `host`, `host:port`, `[v6]:port`, `dns:name[:port]` or `srv:name`, or a function that returns such a list. Names are resolved again at each try, and tries never end. `undefined` is refused, since it comes from an unset variable: leave the option out, or pass `[]`. */
   readonly join?: string | readonly string[] | FindSeeds | undefined
-  /** For the first instance of a service: if `join` leads to no member for this long, the node becomes ready alone and keeps searching. Behind a partition, it can then [grant locks a second time](guarantees/partitions.md#what-no-design-can-tell-apart). Default: never. A node whose seeds are only itself and free ports on `localhost` is ready at once. */
+  /** False: `createNode` resolves at once, such as to answer health probes during the start. Until `ready()` resolves, calls then wait, and reads throw `HEARSAY_NOT_READY`. Default true. */
+  readonly waitUntilReady?: boolean | undefined
+  /** For the first instance of a service: if `join` leads to no member for this long, the node becomes ready alone and keeps searching. Behind a partition, it can then [grant locks a second time](guarantees/partitions.md#what-no-design-can-tell-apart). Default: never. A node whose seeds are only itself, free ports on `localhost` and clusters with other labels needs no such time. */
   readonly aloneAfterMs?: number | undefined
   /** `'allow'` lets each side of a network partition grant locks and run jobs, so these can have two holders. Give all members the same value. Default: only one side does. */
   readonly splitBrain?: 'allow' | undefined
@@ -317,9 +319,9 @@ export interface Node extends AsyncDisposable, NodeMessages, NodeOnce, NodeOwner
    */
   readonly join: (seeds: string | readonly string[], options?: Waiting) => Promise<JoinResult>
   /**
-   * Resolves once `atLeast` members are alive, this node included. Without a number: once it has joined, or knows that
-   * there is no one to join. From then on all living members receive its events. It has no time limit by default, so it waits
-   * for ever if no seed answers. With `timeoutMs`, it rejects with `HEARSAY_TIMEOUT` and the cause.
+   * Resolves once this node has joined and has the shared values, and `atLeast` members are alive, this node included.
+   * `createNode` has waited for the first two, unless you pass `waitUntilReady: false`. It has no time limit by default.
+   * With `timeoutMs`, it rejects with `HEARSAY_TIMEOUT` and the cause.
    * @example
    * const { size } = await node.ready({ atLeast: 3, timeoutMs: 10_000 })
    * console.log(size) // 3

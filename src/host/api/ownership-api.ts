@@ -25,8 +25,7 @@ export interface OwnerChange {
  */
 export interface NodeOwnership {
   /**
-   * The name of the member that owns a key; undefined if no member matches. Reads memory and never waits. Call
-   * `node.ready()` first: a node that has not joined yet owns all keys.
+   * The name of the member that owns a key; undefined if no member matches. Reads memory and never waits.
    * @example
    * const owner = node.owner('user:42')
    * console.log(owner === node.name ? 'mine' : `ask ${owner}`)

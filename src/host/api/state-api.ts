@@ -181,11 +181,11 @@ export interface NodeState extends SharedValues {
     options?: Waiting,
   ) => Promise<KeyComparison>
   /**
-   * Resolves once this node has joined and has the values of a few others, one of which has caught up itself. A node without `join` is ready at
-   * once; a first node whose seeds do not resolve or answer needs `aloneAfterMs`. Wait for it after the start, before the
-   * first read. With `required` it rejects when the time is over. Without, it logs a warning, and `settled` is false.
+   * Resolves once this node has caught up with a few others, and has the `keys`. Rejects with `HEARSAY_TIMEOUT` and the cause.
+   * `createNode` has waited for the values already, so you need this for `keys`, or after `node.join()`.
    * @example
-   * await node.state.ready({ required: true })
+   * await node.state.map('flags').set('sale', true)
+   * await node.state.ready({ keys: ['flags/sale'] })
    */
   readonly ready: (options?: StateReadyOptions) => Promise<StateReady>
 }

@@ -45,6 +45,8 @@ export interface CoordinationParts
   readonly config: Config
   readonly faults: Faults
   readonly hub: Hub
+  /** Resolves before `ready`: rows move while the shared values arrive. */
+  readonly joined: TableHost['ready']
   readonly limits: NodeLimits
   readonly links: Links
   readonly machine: Reads
@@ -68,7 +70,7 @@ export class Coordination implements Part {
   #lifeline: Lifeline | undefined
 
   constructor(parts: CoordinationParts) {
-    const { clock, commands, config, hub, logger, machine, messenger, reader, ready } = parts
+    const { clock, commands, config, hub, logger, machine, messenger, reader } = parts
     const selfName = config.name
     const { activity, request, onRequest } = messenger
     const { paths } = parts.links
@@ -90,7 +92,7 @@ export class Coordination implements Part {
       logger,
       paths,
       selfName,
-      ready,
+      ready: parts.joined,
       request,
       onRequest,
       tell: messenger.requests.tell,
@@ -274,5 +276,15 @@ function makeLeases(host: TableHost, parts: CoordinationParts): Leases {
   const records = new ClaimRecords({ host, claims, runs, traces, unreported })
   const council = new Council({ ...parts, host, attendance, records, tokens })
   const voter = new Voter({ host, claims, council, runs, tokens, traces, unreported, writes })
-  return new Leases({ ...parts, host, council, runs, tokens, traces, voter, writes, showsExits })
+  return new Leases({
+    ...parts,
+    host: { ...host, ready: parts.ready },
+    council,
+    runs,
+    tokens,
+    traces,
+    voter,
+    writes,
+    showsExits,
+  })
 }

@@ -1,7 +1,7 @@
-// Decides when `ready()` resolves: when enough members are alive or, without a number, when this
-// node has joined another or knows that there is none. The latter holds without seeds, or if only
-// our own address and free ports of this machine answered. Never resolves while the core reports an
-// obstacle, before a member that this node has joined answers, or while founding.ts objects.
+// Decides when a node has joined, and when it is ready. It has joined when it has met another member, or knows
+// that there is none: it has no seeds, or only its own address, free ports of this machine and other clusters
+// answered. It has not while the core reports an obstacle, before a member answers, or while founding.ts objects.
+// It is ready when it also has the shared values.
 
 import type { HearsayError, Millis, Obstacle } from '../../core/index.ts'
 import type { Ready } from '../api/node-api.ts'
@@ -30,14 +30,20 @@ interface JoinCheck {
   stop(): void
 }
 
+/** Without `isJoinEnough`, the node also needs the shared values. */
+interface Needs {
+  readonly atLeast?: number | undefined
+  readonly isJoinEnough?: boolean
+}
+
 interface Waiter {
-  readonly atLeast: number | undefined
+  readonly needs: Needs
   readonly settle: Settle<Ready>
 }
 
 export class Readiness implements Part {
-  /** When the join ended; Infinity before. */
-  joinedMs: Millis = Number.POSITIVE_INFINITY
+  /** When this node had the shared values; Infinity before. */
+  caughtUpMs: Millis = Number.POSITIVE_INFINITY
   readonly #parts: ReadinessParts
   readonly #waiters = new Set<Waiter>()
   readonly #joinChecks: JoinCheck[] = []
@@ -48,11 +54,12 @@ export class Readiness implements Part {
   #closed: HearsayError | undefined
   #obstacle: Obstacle | undefined
   #problem: string | undefined
+  #valuesText: () => string | undefined = () => undefined
 
   constructor(parts: ReadinessParts) {
     this.#parts = parts
     this.#settled = !parts.hasSeeds
-    this.#noteJoin()
+    if (!parts.hasSeeds) this.caughtUpMs = parts.clock.now()
     this.#check = () => this.#settle()
   }
 
@@ -61,15 +68,29 @@ export class Readiness implements Part {
     return !this.#settled && !this.#hasMetOthers
   }
 
+  get hasValues(): boolean {
+    return this.caughtUpMs < Number.POSITIVE_INFINITY
+  }
+
+  /** `lateText` says why the values have not arrived, once the search for them has begun. */
+  expectValues(lateText: () => string | undefined): void {
+    this.#valuesText = lateText
+  }
+
+  valuesArrived(): void {
+    this.caughtUpMs = this.#parts.clock.now()
+    this.#settle()
+  }
+
   /** This node is not ready while one of these has a problem. Without seeds, there is no join to check. */
   require(...checks: readonly JoinCheck[]): void {
     if (this.#parts.hasSeeds) this.#joinChecks.push(...checks)
     else for (const check of checks) check.stop()
   }
 
-  /** Waits until the node has joined, or `atLeast` members are alive. `what` names the call in its error. */
+  /** Waits until the node is ready, and `atLeast` members are alive. `what` names the call in its error. */
   wait(
-    { atLeast, ...waiting }: Waiting & { readonly atLeast?: number },
+    { atLeast, isJoinEnough = false, ...waiting }: Waiting & Needs,
     what: string,
   ): Promise<Ready> {
     return wait({
@@ -77,7 +98,7 @@ export class Readiness implements Part {
       waiting,
       what,
       late: () => this.lateText(atLeast),
-      begin: (settle) => this.await(atLeast, settle),
+      begin: (settle) => this.#await({ atLeast, isJoinEnough }, settle),
     })
   }
 
@@ -85,12 +106,12 @@ export class Readiness implements Part {
   lateText(atLeast: number | undefined): string {
     const alive = this.#parts.alive()
     const count = atLeast === undefined ? `${alive} alive` : `${alive} of ${atLeast} alive`
-    return `${count}; ${this.obstacleText ?? this.#parts.seedsText()}`
+    return `${count}; ${this.obstacleText ?? this.#valuesText() ?? this.#parts.seedsText()}`
   }
 
   /** Settles now or later. Returns a function that ends the wait. */
-  await(atLeast: number | undefined, settle: Settle<Ready>): () => void {
-    const waiter: Waiter = { atLeast, settle }
+  #await(needs: Needs, settle: Settle<Ready>): () => void {
+    const waiter: Waiter = { needs, settle }
     this.#waiters.add(waiter)
     if (this.#closed !== undefined) settle.reject(this.#closed)
     // A node that is alone needs no event loop iteration, which a virtual clock would not give by itself.
@@ -133,7 +154,6 @@ export class Readiness implements Part {
   /** Checked once in an event loop iteration, because a push/pull may bring thousands of changes. */
   memberChanged(): void {
     if (this.isJoining) this.#hasMetOthers = this.#parts.alive() > 1
-    this.#noteJoin()
     if (this.#waiters.size === 0 || this.#checkPending) return
     this.#checkPending = true
     this.#parts.clock.soon(this.#check)
@@ -144,17 +164,18 @@ export class Readiness implements Part {
     for (const { settle } of [...this.#waiters]) settle.reject(error)
   }
 
-  #noteJoin(): void {
-    if (!this.isJoining) this.joinedMs = Math.min(this.joinedMs, this.#parts.clock.now())
-  }
-
   #settle(): void {
     this.#checkPending = false
     if (this.#waiters.size === 0 || this.obstacleText !== undefined) return
     const living = this.#parts.living()
-    if ([...this.#waiters].every(({ atLeast = 0 }) => atLeast > living)) return
+    const due = [...this.#waiters].filter(
+      ({ needs: { atLeast = 0, isJoinEnough } }) =>
+        atLeast <= living && (isJoinEnough || this.hasValues),
+    )
+    if (due.length === 0) return
     const size = this.#parts.alive()
-    for (const { atLeast, settle } of [...this.#waiters]) {
+    for (const { needs, settle } of due) {
+      const { atLeast } = needs
       const enough = atLeast === undefined ? this.#settled || size > 1 : size >= atLeast
       if (enough) settle.resolve({ size, alone: size === 1 })
     }

@@ -13,9 +13,11 @@ import type { Alarm, Clock } from '../base/clock.ts'
 import { Emitter } from '../base/emitter.ts'
 import type { MemberChange, Part } from '../base/part.ts'
 import { withAdvice } from './join-call.ts'
-import type { Resolved, ResolveSeeds, UnresolvedSeed } from './resolver.ts'
+import type { ResolveSeeds, UnresolvedSeed } from './resolver.ts'
 import {
+  checkSeed,
   FIRST_INSTANCE_HINT,
+  isScanned,
   isVacant,
   lateText,
   type SeedRound,
@@ -33,18 +35,28 @@ export interface JoiningParts {
   readonly hasOthers: () => boolean
   /** The addresses that have neither answered nor failed yet. */
   readonly dialled?: () => readonly JoinTarget[]
+  readonly hasLabel?: boolean
+  readonly hasAutomaticKey?: boolean | undefined
+  readonly isAnonymous?: boolean
+  /** Whether only processes of this machine can reach this node. */
+  readonly isLocal?: boolean
   readonly portAdvice?: string | undefined
-  /** Leaves out the rejections by other projects on this machine. */
-  readonly ownFailures?: (failures: readonly JoinFailure[]) => Promise<readonly JoinFailure[]>
   /** Whether the resolved seeds name this node. */
   readonly isSeed?: () => boolean
 }
 
+/** On a port of this machine, these findings show another project or program, or one that has just ended. */
+const NOT_OURS: readonly unknown[] = ['other-label', 'closed', 'refused']
 const REJECTIONS_MAX = 1024
 const NO_ANSWER =
   'no other member answers yet; this is normal for the first member, and this node keeps trying'
+const CUT_OFF = 'no other member answers any more; this node keeps trying; check the network'
+const BLOCKED =
+  'a seed accepts connections but does not answer, so this node begins no second cluster; resume or stop that process'
 const REJECTED =
   'a seed runs, but cannot be joined; this node keeps trying; if that lasts, compare label and keyring'
+const IN_PLAINTEXT =
+  'it has this label and no key, as with plaintext or release 0.10.0; set plaintext: true (--plaintext) to join it, or stop it first'
 const OTHER_CLUSTER =
   'a seed runs, but cannot be joined, so there may be two clusters; compare label and keyring, or remove the seed'
 const BESIDE_OTHERS =
@@ -52,6 +64,8 @@ const BESIDE_OTHERS =
 
 /** For this long, a running cluster may still find a seed that has just started. seed-search.ts is the other side. */
 const SOUGHT_MS = 2000
+/** Members on the same machine need only their first try. */
+const SOUGHT_LOCALLY_MS = 750
 /** A busy seed also needs several turns to be found, so no step counts for more than its time. */
 const SOUGHT_STEPS = { stepMs: 250, blocksMax: Number.POSITIVE_INFINITY }
 
@@ -60,8 +74,6 @@ export class Joining implements Part {
   readonly resolved = new Emitter<[targets: readonly JoinTarget[], { readonly isWhole: boolean }]>()
   /** `alone` if no other node was there to be joined. */
   readonly roundEnded = new Emitter<[{ readonly joined: boolean; readonly alone: boolean }]>()
-  /** Every seed of a round has answered or failed. */
-  readonly allTried = new Emitter()
   readonly #parts: JoiningParts
   readonly #retry: Alarm
   readonly #stop = new AbortController()
@@ -72,6 +84,9 @@ export class Joining implements Part {
   #mayStartAlone = false
   /** Whether this node has met a member, or has started alone. */
   #hasBegun = false
+  #hasMetOthers = false
+  /** Every seed of a round has answered or failed. */
+  #hasTriedAll = false
   /** The last seeds before that which may have been other members. */
   #unreached: readonly JoinFailure[] = []
   #retries = 0
@@ -96,7 +111,8 @@ export class Joining implements Part {
 
   /** A member has found this node, so names without an address may have one now. */
   memberChanged({ change }: MemberChange): void {
-    if (change === 'join') this.#hasBegun ||= this.#parts.hasOthers()
+    if (change === 'join') this.#hasMetOthers ||= this.#parts.hasOthers()
+    this.#hasBegun ||= this.#hasMetOthers
     if (change !== 'join' || this.#retries === 0 || !this.#parts.hasOthers()) return
     this.#retries = 0
     this.run()
@@ -128,6 +144,12 @@ export class Joining implements Part {
   /** Whether members that the seeds do not name may be about to find this node. */
   get mayBeSought(): boolean {
     return this.#seedWait.isRunning
+  }
+
+  /** Whether a running cluster may still turn up, by a seed that has not answered or by its own search. */
+  get mayMissMembers(): boolean {
+    const isOver = this.#parts.isLocal === true && this.#seedWait.usedMs >= SOUGHT_LOCALLY_MS
+    return (this.mayBeSought && !isOver) || (this.#parts.seeds.length > 0 && !this.#hasTriedAll)
   }
 
   stop(): void {
@@ -167,6 +189,7 @@ export class Joining implements Part {
     if (signal.aborted) return
     if (resolved.targets.length === 0) {
       this.#last = { ...NOBODY, unresolved: resolved.failures }
+      this.#hasTriedAll = true
       this.#retryLater()
       this.#startAloneIfVacant()
       return
@@ -176,10 +199,16 @@ export class Joining implements Part {
     const unresolved = resolved.failures.map(({ seed }) => seed)
     const last = commands.outcome({ kind: 'seeds', seeds: rest, unresolved }, { signal })
     const dialled = await Promise.all([...dials, last.then(dialledBy)])
-    const all = dialled.flatMap(({ failures }) => failures)
-    const failures = (await this.#parts.ownFailures?.(all)) ?? all
+    const reached = dialled.flatMap((one) => one.reached)
+    const all = dialled.flatMap((one) => one.failures).map((one) => this.#explained(one))
+    // A rejection on the ports of this machine is worth a warning only if it comes from no other project.
+    const isLocal = all.some(isScanned)
+    if (reached.length === 0 && !isLocal) this.#logMissed(all)
+    const foreign = await this.#foreignOf(all)
     if (this.#stop.signal.aborted) return
-    this.#judge(resolved, { reached: dialled.flatMap(({ reached }) => reached), failures })
+    const failures = all.filter((failure) => !foreign.includes(failure))
+    if (reached.length === 0 && isLocal) this.#logMissed(failures)
+    this.#judge({ reached, failures, foreign, unresolved: resolved.failures })
   }
 
   /** Joins seeds while others are still being resolved. The first answer makes the node ready. */
@@ -192,24 +221,44 @@ export class Joining implements Part {
     return dialled
   }
 
-  #judge(resolved: Resolved, { reached, failures }: Dialled): void {
+  /** The rejections that come from other clusters. They must not keep this node from starting. */
+  async #foreignOf(failures: readonly JoinFailure[]): Promise<readonly JoinFailure[]> {
+    const { commands, hasLabel, hasOthers, isAnonymous } = this.#parts
+    const rejections = failures.filter(isRejection)
+    // Other projects share the ports of this machine, so a running member does not report them.
+    if (this.#hasBegun || hasOthers()) return rejections.filter(isScanned)
+    const isForeign = async (failure: JoinFailure) => {
+      if (isScanned(failure) ? isAnonymous : !hasLabel) return isScanned(failure)
+      const finding = await checkSeed(commands, failure.address, true)
+      return isScanned(failure) ? NOT_OURS.includes(finding) : finding === 'other-label'
+    }
+    const verdicts = await Promise.all(rejections.map(isForeign))
+    return rejections.filter((_, at) => verdicts[at])
+  }
+
+  /** Only a process without a key answers a stream that it cannot read. */
+  #explained(failure: JoinFailure): JoinFailure {
+    const isPlaintext = this.#parts.hasAutomaticKey === true && failure.reason === 'key'
+    return isPlaintext ? { ...failure, detail: IN_PLAINTEXT } : failure
+  }
+
+  #judge(round: SeedRound): void {
+    const { reached, failures, foreign = [], unresolved } = round
     const joined = reached.length > 0
     const hasOthers = this.#parts.hasOthers()
     // A regular look-up that has found only members says nothing new.
-    if (joined || failures.length > 0 || !hasOthers || this.#last === undefined)
-      this.#last = { reached, failures, unresolved: resolved.failures }
-    const alone = resolved.failures.length === 0 && failures.every(isNobody)
+    if (joined || failures.length > 0 || !hasOthers || this.#last === undefined) this.#last = round
+    // Seeds that all have another label name no cluster of ours, so the label may be wrong.
+    const isMisled = failures.length === 0 && foreign.length > 0 && !this.#parts.isSeed?.()
+    const alone = unresolved.length === 0 && failures.every(isNobody) && !isMisled
+    this.#hasTriedAll = true
     // The ports of `localhost` name every member, so none can be missing.
     if (failures.some(isUnusedLocalPort)) this.#endSeedWait()
     this.roundEnded.emit({ joined, alone })
-    this.allTried.emit()
     this.#hasBegun ||= joined
     if (alone) this.#beginAlone()
     else if (!this.#hasBegun && !failures.every(isNobody))
       this.#unreached = failures.filter((failure) => !isNobody(failure))
-    // A seed may have left for good, which is no problem while other members are alive.
-    if (!joined && !hasOthers) this.#logFailed(failures)
-    else if (!joined) this.#logOtherCluster(failures)
     this.#startAloneIfVacant()
   }
 
@@ -224,7 +273,6 @@ export class Joining implements Part {
     )
     this.#beginAlone()
     this.roundEnded.emit({ joined: false, alone: true })
-    this.allTried.emit()
   }
 
   #beginAlone(): void {
@@ -250,17 +298,29 @@ export class Joining implements Part {
     )
   }
 
+  /** A seed may have left for good, which is no problem while other members are alive. */
+  #logMissed(failures: readonly JoinFailure[]): void {
+    if (this.#parts.hasOthers()) this.#logOtherCluster(failures)
+    else this.#logFailed(failures)
+  }
+
   #logFailed(failures: readonly JoinFailure[]): void {
     const telling = failures.filter((failure) => !isNobody(failure) || namesPort(failure))
     this.#log(
       telling.map(({ address, detail }) => `${address}: ${detail}`),
-      failures.some(showsProcess) ? withAdvice(REJECTED, this.#parts.portAdvice) : NO_ANSWER,
+      this.#failureText(failures),
     )
+  }
+
+  #failureText(failures: readonly JoinFailure[]): string {
+    if (failures.some(isRejection)) return withAdvice(REJECTED, this.#parts.portAdvice)
+    if (this.#hasMetOthers) return CUT_OFF
+    return failures.some(showsProcess) && !this.#hasBegun ? BLOCKED : NO_ANSWER
   }
 
   /** A seed that runs and cannot be joined is a second cluster, unless it was just starting or ending. */
   #logOtherCluster(failures: readonly JoinFailure[]): void {
-    for (const { address, detail } of failures.filter(showsProcess)) {
+    for (const { address, detail } of failures.filter(isRejection)) {
       const seed = String(address)
       const count = (this.#rejections.get(seed) ?? 0) + 1
       if (this.#rejections.size >= REJECTIONS_MAX) this.#rejections.clear()
@@ -282,6 +342,7 @@ export class Joining implements Part {
 type Dialled = Pick<Extract<Outcome, { kind: 'joined' }>, 'reached' | 'failures'>
 
 const NOBODY: Dialled = { reached: [], failures: [] }
+const isRejection = (failure: JoinFailure) => showsProcess(failure) && !failure.isBlocked
 const dialledBy = (outcome: Outcome): Dialled => (outcome.kind === 'joined' ? outcome : NOBODY)
 
 /**

@@ -1,8 +1,9 @@
-// Explains the last round over the configured seeds if `ready` has timed out: which seeds were
-// tried, and why each of them was not joined.
+// Says what a round over the configured seeds has shown: whether a cluster may run there and, for an error,
+// why each seed was not joined.
 
 import { isLoopbackHost } from '../../core/base/address.ts'
-import type { JoinFailure, JoinTarget } from '../../core/index.ts'
+import type { Address, Config, JoinFailure, JoinTarget, Outcome } from '../../core/index.ts'
+import type { Commands } from '../base/async/commands.ts'
 import { failureLines } from './join-call.ts'
 import type { UnresolvedSeed } from './resolver.ts'
 
@@ -11,7 +12,29 @@ export interface SeedRound {
   readonly reached: readonly string[]
   readonly failures: readonly JoinFailure[]
   readonly unresolved: readonly UnresolvedSeed[]
+  /** The seeds that belong to a cluster with another label. They are not among `failures`. */
+  readonly foreign?: readonly JoinFailure[]
 }
+
+export type SeedFinding = Extract<Outcome, { kind: 'seed-checked' }>['finding']
+
+/** Finds out what runs at an address. Only the end of the node rejects it. */
+export async function checkSeed(
+  commands: Commands,
+  address: Address,
+  tellsLabels = false,
+): Promise<SeedFinding> {
+  return (await commands.ask({ kind: 'check-seed', address, tellsLabels }, 'seed-checked')).finding
+}
+
+export interface Identity {
+  readonly config: Config
+  readonly hasAutomaticKey?: boolean | undefined
+}
+
+/** Whether a node has neither a label nor a key of its own. Then no process that rejects it on `localhost` is of its project. */
+export const isAnonymous = ({ config, hasAutomaticKey }: Identity): boolean =>
+  config.label === '' && (hasAutomaticKey === true || config.keyring.length === 0)
 
 /** The most lines, because each port of a range may fail in another way. */
 const LINES_MAX = 4
@@ -24,7 +47,8 @@ const FIRST_DEPLOYMENT_HINT = ', or set aloneAfterMs (--alone-after) if they do 
 /** Failures that show no running member. After any other, a cluster may exist that this node cannot join. */
 const VACANT: readonly JoinFailure['reason'][] = ['self', 'refused', 'timeout', 'unreachable']
 
-export const showsProcess = ({ reason }: JoinFailure) => !VACANT.includes(reason)
+export const showsProcess = ({ reason, isBlocked }: JoinFailure) =>
+  isBlocked === true || !VACANT.includes(reason)
 
 /** Whether an address is one of the ports that a seed such as `localhost` stands for. */
 export function isScanned({ seed, address }: JoinTarget): boolean {
@@ -54,8 +78,8 @@ export function lateText(
     return `no answer yet from ${listed(dialled.map(nameOf))}; check whether a process there is paused or overloaded, and the firewall`
   }
   if (round === undefined) return `no answer yet from ${listed(seeds)}`
-  const { reached } = round
-  const problems = failureLines(round)
+  const { failures, foreign = [], reached } = round
+  const problems = failureLines({ ...round, failures: [...foreign, ...failures] })
   if (reached.length > 0) {
     return `joined ${listed([...new Set(reached)])}, but other members are missing; members() lists the present ones`
   }

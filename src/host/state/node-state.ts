@@ -8,7 +8,8 @@ import {
   type StateReads,
   stateMetrics,
 } from '../../core/index.ts'
-import type { SharedKind, StateReadyOptions } from '../api/shared-api.ts'
+import type { Logger } from '../api/node-api.ts'
+import type { SharedKind } from '../api/shared-api.ts'
 import type { NodeState } from '../api/state-api.ts'
 import type { Waiting } from '../api/waiting-api.ts'
 import type { EffectCalls } from '../base/async/effect-calls.ts'
@@ -16,6 +17,7 @@ import { CallTable } from '../base/call-table.ts'
 import type { Clock } from '../base/clock.ts'
 import { codecs } from '../base/codecs.ts'
 import type { MemberChange, Part } from '../base/part.ts'
+import type { JoinGate } from '../messaging/messages/join-gate.ts'
 import { MAP_READERS, READABLE_REQUEST } from './map-readers.ts'
 import { OwnState } from './own-keys.ts'
 import { SharedState } from './shared.ts'
@@ -23,23 +25,21 @@ import type { StateAsker } from './state-commands.ts'
 import { answerComparisons, type CompareParts, compareKey } from './state-compare.ts'
 import { explainKey } from './state-explain.ts'
 import { laggardsOf, listShared } from './state-listing.ts'
-import { type StateReadyParts, stateReady } from './state-ready.ts'
-import { Vouching, type VouchingParts } from './vouching.ts'
+import { CatchingUp, type StateReadyParts } from './state-ready.ts'
 import type { WatchersParts } from './watchers.ts'
 
 export interface NodeStateParts
   extends StateAsker,
     CompareParts,
     WatchersParts,
-    Omit<VouchingParts, 'isFetching'> {
+    Omit<StateReadyParts, 'isFetching' | 'rawMap' | 'whyEnded'> {
   readonly clock: Clock
   readonly effects: EffectCalls
   readonly selfName: string
-  readonly aloneAfterMs?: number | undefined
+  readonly gate: Pick<JoinGate, 'checkRead'>
+  readonly logger: Logger
   readonly reads: StateReads
   readonly memberView: (name: string) => MemberView | undefined
-  /** Resolves once this node has joined, or is alone by design. */
-  readonly joined: (waiting: StateReadyOptions) => Promise<unknown>
   /** Unix time minus machine time. */
   readonly wallOffsetMs: () => Millis
   readonly unixMs: () => Millis
@@ -55,12 +55,19 @@ export class StateOfNode implements Part {
   readonly #shared: SharedState
   /** The object that applications use. */
   readonly state: NodeState
+  readonly catchingUp: CatchingUp
   #whyEnded: Error | undefined
 
   constructor(parts: NodeStateParts) {
     this.#own = new OwnState(parts)
     this.#shared = new SharedState(parts)
-    this.state = stateOf({ ...parts, whyEnded: () => this.#whyEnded }, this.#own, this.#shared)
+    this.catchingUp = new CatchingUp({
+      ...parts,
+      isFetching: () => parts.reads.isFetching?.() === true,
+      rawMap: (name) => this.#shared.map(name, { codec: codecs.bytes() }),
+      whyEnded: () => this.#whyEnded,
+    })
+    this.state = stateOf(parts, this.#own, this.#shared, this.catchingUp)
     answerComparisons(parts)
     parts.onRequest(READABLE_REQUEST, ({ payload }) => this.#shared.readers.answer(payload))
   }
@@ -98,15 +105,13 @@ export class StateOfNode implements Part {
 }
 
 function stateOf(
-  parts: NodeStateParts & Pick<StateReadyParts, 'whyEnded'>,
+  parts: NodeStateParts,
   own: OwnState,
   shared: SharedState,
+  catchingUp: CatchingUp,
 ): NodeState {
   const { own: keys, of, query, watch, stats } = own
   const { map, multi, custom, set, counter, flag, max, min } = shared
-  const rawMap = (name: string) => map(name, { codec: codecs.bytes() })
-  const withReads = { ...parts, rawMap, isFetching: () => parts.reads.isFetching?.() === true }
-  const readyParts = { vouching: new Vouching(withReads), ...withReads }
   return Object.freeze({
     own: keys,
     of,
@@ -131,8 +136,6 @@ function stateOf(
       (name: string, key: string = '', kind: SharedKind = 'map', options?: Waiting) =>
         compareKey(parts, { kind, name, key }, options),
     ),
-    ready: new CallTable(parts.limits, 'state.ready').counted((options?: StateReadyOptions) =>
-      stateReady(readyParts, options),
-    ),
+    ready: new CallTable(parts.limits, 'state.ready').counted(catchingUp.ready),
   })
 }

@@ -24,12 +24,14 @@ import type { EffectCalls } from '../base/async/effect-calls.ts'
 import { checkNames } from '../base/option-names.ts'
 import type { MemberChange } from '../base/part.ts'
 import { payloadText, valueBytes } from '../base/payload.ts'
+import type { JoinGate } from '../messaging/messages/join-gate.ts'
 import type { StateAsker } from './state-commands.ts'
 import { Watchers, type WatchersParts } from './watchers.ts'
 
 export interface OwnStateParts extends WatchersParts {
   readonly effects: EffectCalls
   readonly selfName: string
+  readonly gate: Pick<JoinGate, 'checkRead'>
   readonly reads: StateReads
   readonly memberView: (name: string) => MemberView | undefined
   readonly write: StateAsker['write']
@@ -62,26 +64,35 @@ export class OwnState {
 
   readonly of = (node: string): KeysOf => {
     checkText('node', node)
+    const checkRead = () => node === this.#parts.selfName || this.#parts.gate.checkRead('state.of')
     return {
       get: (key) => {
         checkText('key', key)
+        checkRead()
         const item = this.#parts.reads.get(node, key)
         return item && this.#keyOf(node, item)
       },
       entries: (prefix = '') => {
         checkText('prefix', prefix)
+        checkRead()
         return this.#entries(node, prefix)
       },
       keys: (prefix = '') => {
         checkText('prefix', prefix)
-        const items = this.#parts.reads.items(node, prefix)
-        return items.map(({ key }) => key).sort()
+        checkRead()
+        return this.#keys(node, prefix)
       },
     }
   }
 
+  #keys(node: string, prefix: string): readonly string[] {
+    const items = this.#parts.reads.items(node, prefix)
+    return items.map(({ key }) => key).sort()
+  }
+
   readonly query = (prefix = ''): readonly StateKey[] => {
     checkText('prefix', prefix)
+    this.#parts.gate.checkRead('state.query')
     return this.#living().flatMap((node) => this.#entries(node, prefix))
   }
 
@@ -155,9 +166,7 @@ export class OwnState {
 
   #initial(prefix: string, named: string | undefined): readonly KeyChange[] {
     return (named === undefined ? this.#living() : [named]).flatMap((node) =>
-      this.of(node)
-        .keys(prefix)
-        .map((key) => ({ kind: 'set', node, key }) as const),
+      this.#keys(node, prefix).map((key) => ({ kind: 'set', node, key }) as const),
     )
   }
 

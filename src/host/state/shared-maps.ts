@@ -166,11 +166,16 @@ async function put<In, T>(
 
 /** The encoded value of a key. A codec of the application gets a copy. */
 function bytesOf(
-  { reads, isBuiltIn }: Pick<MapParts<never, unknown>, 'reads' | 'isBuiltIn'>,
+  {
+    checkRead,
+    reads,
+    isBuiltIn,
+  }: Pick<MapParts<never, unknown>, 'checkRead' | 'reads' | 'isBuiltIn'>,
   space: SharedSpace<'register'>,
   key: string,
 ): Uint8Array | undefined {
   if (reads.valueView === undefined) return space.find(key)?.value.value
+  checkRead(space.name)
   const view = reads.valueView(space.name, key)
   return isBuiltIn ? view : view && copyBytes(view)
 }

@@ -37,6 +37,8 @@ export interface SharedWrite {
 
 export interface SharedParts {
   readonly reads: Pick<StateReads, 'slot' | 'valueView' | 'map' | 'keys'>
+  /** Throws while this node lacks the values. A watch needs no such check, since it gets them as changes. */
+  readonly checkRead: (name: string) => void
   readonly watchers: Watchers<KeyChange>
   /** Gives a write to the core; rejects if it fails. */
   readonly write: (write: SharedWrite) => Promise<Written>
@@ -76,12 +78,22 @@ export class SharedSpace<K extends SlotValue['kind']> {
 
   /** A key and its value; undefined if there is none. */
   find(key: string): { readonly item: SharedItem; readonly value: ValueOf<K> } | undefined {
+    this.#parts.checkRead(this.name)
+    return this.#find(key)
+  }
+
+  #find(key: string) {
     const { lattice, map } = this.#space
     return this.#valued(this.#parts.reads.slot(lattice, map, key))
   }
 
   /** Keys that begin with `prefix`, sorted. */
   keys(prefix: string): readonly string[] {
+    this.#parts.checkRead(this.name)
+    return this.#keys(prefix)
+  }
+
+  #keys(prefix: string): readonly string[] {
     const { lattice, map } = this.#space
     return this.#parts.reads.keys(lattice, map, prefix).toSorted()
   }
@@ -91,6 +103,7 @@ export class SharedSpace<K extends SlotValue['kind']> {
     prefix: string,
     see: (key: string, value: ValueOf<K>, item: SharedItem) => R | undefined,
   ): readonly R[] {
+    this.#parts.checkRead(this.name)
     const { lattice, map } = this.#space
     return this.#parts.reads
       .map(lattice, map, prefix)
@@ -110,7 +123,7 @@ export class SharedSpace<K extends SlotValue['kind']> {
     checkWatchOptions(options)
     checkNames('watch', options)
     const { prefix = '', signal } = options
-    const keys = readFlag('initial', options) ? this.keys(prefix) : []
+    const keys = readFlag('initial', options) ? this.#keys(prefix) : []
     return this.#parts.watchers.open<C>(topicOf(this.#space), {
       prefix,
       signal,
@@ -122,7 +135,7 @@ export class SharedSpace<K extends SlotValue['kind']> {
 
   #read<C>(view: View<K, C>, { kind, key }: KeyChange, isInitial: boolean): C | undefined {
     if (kind !== 'set') return view.gone(key, kind)
-    const found = this.find(key)
+    const found = this.#find(key)
     // The key may have changed again by now; then that change follows. Values that the application
     // merges are never deleted, so a missing one could not be merged here.
     if (found === undefined && this.#kind !== 'custom') return undefined

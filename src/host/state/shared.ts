@@ -13,6 +13,7 @@ import { exactJson } from '../base/json.ts'
 import { checkNames } from '../base/option-names.ts'
 import { messageOf } from '../base/thrown.ts'
 import { warnOnce } from '../base/warning-limit.ts'
+import type { JoinGate } from '../messaging/messages/join-gate.ts'
 import { cutText } from '../network/links/slab.ts'
 import type { UnreadableValue } from '../reports/faults/faults.ts'
 import { type LawTrial, type MergeFault, MergeRules } from './custom-merge.ts'
@@ -31,6 +32,7 @@ import type { StateAsker } from './state-commands.ts'
 import { Watchers, type WatchersParts } from './watchers.ts'
 
 export interface SharedStateParts extends Pick<StateAsker, 'write' | 'tell'>, WatchersParts {
+  readonly gate: Pick<JoinGate, 'checkRead'>
   readonly reads: StateReads
   readonly unixMs: () => Millis
   readonly effects: EffectCalls
@@ -55,7 +57,8 @@ export class SharedState implements SharedValues {
   constructor(parts: SharedStateParts) {
     this.#parts = parts
     this.watchers = new Watchers(parts)
-    this.#shared = { reads: parts.reads, watchers: this.watchers, write: this.#write }
+    const { gate, reads } = parts
+    this.#shared = { checkRead: gate.checkRead, reads, watchers: this.watchers, write: this.#write }
   }
 
   readonly map: SharedValues['map'] = <In, T>(name: string, options: MapOptions<In, T> = {}) => {

@@ -14,13 +14,12 @@ import type { Waiting } from '../api/waiting-api.ts'
 import { checkCount, checkWaiting } from '../base/arguments.ts'
 import { type Commands, errorFor } from '../base/async/commands.ts'
 import { type EffectCalls, livingWaitMs } from '../base/async/effect-calls.ts'
-import { isTimeout } from '../base/async/waiting.ts'
 import { type CallLimits, CallTable } from '../base/call-table.ts'
-import type { Clock } from '../base/clock.ts'
 import { namedError } from '../base/named-error.ts'
 import { checkNames } from '../base/option-names.ts'
 import { show } from '../base/texts.ts'
-import { codeOf, messageOf } from '../base/thrown.ts'
+import { codeOf } from '../base/thrown.ts'
+import type { JoinGate } from '../messaging/messages/join-gate.ts'
 import type { Faults } from '../reports/faults/faults.ts'
 
 /** A command that writes. Its quorum comes from the options. */
@@ -43,10 +42,7 @@ export interface StateCommandsParts {
   readonly commands: Commands
   readonly config: Config
   readonly effects: EffectCalls
-  readonly clock: Clock
-  /** Until a node has joined, it does not know the cluster size: alone it would be a majority. */
-  readonly isJoining: () => boolean
-  readonly joined: (waiting: Waiting) => Promise<unknown>
+  readonly gate: JoinGate
   /** Resolves once earlier writes are as durable on disk as this node promises. */
   readonly settled: () => Promise<void>
   /** The other living members that hold state. */
@@ -77,23 +73,30 @@ export class StateCommands implements StateAsker {
   }
 
   readonly write = (command: StateWrite, options: WriteOptions): Promise<Written> => {
-    const { commands, config, effects } = this.#parts
+    const { config, gate } = this.#parts
     const needed = options.acks ?? 'second'
     const isForLiving = needed === 'second' || needed === 'all'
     const timeoutMs = options.timeoutMs ?? (isForLiving ? livingWaitMs(config) : WAIT_MS)
     const calls = needed === 1 ? this.#plainWrites : this.#awaitedWrites
     calls.enter()
-    const acks: Quorum | undefined = needed === 1 ? undefined : { needed, timeoutMs }
-    const isEarly = acks !== undefined && needed !== 'second' && this.#parts.isJoining()
-    const outcome = isEarly
-      ? this.#writtenEarly(command, acks)
-      : commands.outcome({ acks, ...command })
-    this.#isUnsent = acks !== undefined || this.#isUnsent
-    if (effects.isAwaited) this.#hurry()
+    const outcome = gate.isOpen
+      ? this.#put(command, { needed, timeoutMs })
+      : gate.pass(bytesOf(command), { timeoutMs: options.timeoutMs }, (rest) =>
+          this.#put(command, { needed, timeoutMs: rest.timeoutMs ?? timeoutMs }),
+        )
     return outcome.then(
       (ended) => this.#ended(calls, command, ended, timeoutMs),
       (error) => this.#fail(calls, command, error),
     )
+  }
+
+  #put(command: StateWrite, quorum: Quorum): Promise<Outcome> {
+    const { commands, effects } = this.#parts
+    const acks = quorum.needed === 1 ? undefined : quorum
+    const outcome = commands.outcome({ acks, ...command })
+    this.#isUnsent = acks !== undefined || this.#isUnsent
+    if (effects.isAwaited) this.#hurry()
+    return outcome
   }
 
   readonly #hurry = (): void => {
@@ -127,7 +130,8 @@ export class StateCommands implements StateAsker {
 
   #fail(calls: CallTable, command: StateWrite, error: unknown): never {
     calls.leave()
-    if (!ENDS.includes(codeOf(error))) this.#count(isTimeout(error) ? 'acks' : 'writes', command)
+    const isUnconfirmed = error instanceof HearsayError && error.reason === 'unconfirmed'
+    if (!ENDS.includes(codeOf(error))) this.#count(isUnconfirmed ? 'acks' : 'writes', command)
     throw namedError(error, ...callOf(command))
   }
 
@@ -140,8 +144,14 @@ export class StateCommands implements StateAsker {
     checkNames('sync', options)
     const { peers = 'majority', timeoutMs = WAIT_MS, signal } = options
     checkCount('peers', peers)
-    const leftMs = this.#parts.isJoining() ? await this.#join(timeoutMs, signal) : timeoutMs
-    const command = { kind: 'state-sync', peers, timeoutMs: leftMs } as const
+    const sync = (rest: Waiting) => this.syncNow({ peers, ...rest })
+    return await this.#parts.gate.pass(0, { timeoutMs, signal }, sync)
+  }
+
+  /** The same without the wait for the join. */
+  readonly syncNow = async (options: SyncOptions = {}): Promise<Synced> => {
+    const { peers = 'majority', timeoutMs = WAIT_MS, signal } = options
+    const command = { kind: 'state-sync', peers, timeoutMs } as const
     const { synced, needed } = await this.#parts.commands.ask(command, 'synced', { signal })
     if (synced >= needed) return { synced, needed }
     const text = `sync: caught up with ${synced} of ${needed} members in ${Math.round(timeoutMs)} ms`
@@ -158,14 +168,6 @@ export class StateCommands implements StateAsker {
     return synced >= needed
   }
 
-  /** Waits until this node has joined. Returns what is left of the time. */
-  async #join(timeoutMs: number, signal?: Waiting['signal']): Promise<number> {
-    const { clock, joined } = this.#parts
-    const endMs = clock.now() + timeoutMs
-    await joined({ timeoutMs, signal })
-    return Math.max(0, endMs - clock.now())
-  }
-
   #whyFewer(needed: number): string {
     const peers = this.#parts.peerNames().length
     if (peers >= needed) return 'are the others reachable?'
@@ -175,23 +177,17 @@ export class StateCommands implements StateAsker {
   }
 
   readonly tell = (command: Command): void => this.#parts.commands.tell(command)
-
-  /** Writes at once, to keep the order of writes, and waits for the members after the join. */
-  async #writtenEarly(command: StateWrite, { needed, timeoutMs }: Quorum): Promise<Outcome> {
-    const { commands } = this.#parts
-    const written = await commands.outcome({ acks: { needed: 1, timeoutMs }, ...command })
-    if (written.kind !== 'acknowledged') return written
-    const leftMs = await this.#join(timeoutMs).catch((error) => {
-      if (!isTimeout(error)) throw error
-      throw unconfirmed(`only this node holds it; ${messageOf(error).replace(/^sync: /, '')}`)
-    })
-    const keys = command.kind === 'state-put' ? 'shared' : 'own'
-    return await commands.outcome({ kind: 'state-wait', keys, acks: { needed, timeoutMs: leftMs } })
-  }
 }
 
 function unconfirmed(text: string): HearsayError {
   return new HearsayError('HEARSAY_TIMEOUT', text, { reason: 'unconfirmed' })
+}
+
+/** The size of a write that waits for the join. */
+function bytesOf(write: StateWrite): number {
+  const { value }: { readonly kind: string; readonly value?: unknown } =
+    write.kind === 'state-put' ? write.op : write
+  return write.key.length + (value instanceof Uint8Array ? value.length : 0)
 }
 
 function callOf(write: StateWrite): [call: string, name: string] {

@@ -1,8 +1,8 @@
-// Waits until a node that has just started can answer reads: it has caught up with a member that vouches
-// for the values (vouching.ts) and with a few others, and holds the keys that the application needs.
+// Gets the shared values at the start of a node, and for `state.ready()`: catches up with a member that vouches
+// for them (vouching.ts) and with a few others.
 
 import { HearsayError } from '../../core/index.ts'
-import type { Logger, Waiting } from '../api/node-api.ts'
+import type { Ready, Waiting } from '../api/node-api.ts'
 import type { StateReady, StateReadyOptions, Synced } from '../api/shared-api.ts'
 import type { SharedMap } from '../api/shared-kinds-api.ts'
 import {
@@ -13,19 +13,22 @@ import {
   readFlag,
   show,
 } from '../base/arguments.ts'
-import { isTimeout, pause, wait, waitAtMost } from '../base/async/waiting.ts'
+import { ENDED } from '../base/async/on-abort.ts'
+import { isTimeout, pause, remaining, wait, waitAtMost } from '../base/async/waiting.ts'
 import { checkNames } from '../base/option-names.ts'
 import { messageOf } from '../base/thrown.ts'
 import type { StateAsker } from './state-commands.ts'
-import { Search, type SearchTerms, type Vouching, type VouchingParts } from './vouching.ts'
+import { Search, STEP_MS, Vouching, type VouchingParts } from './vouching.ts'
 
-export interface StateReadyParts extends Pick<StateAsker, 'sync'>, VouchingParts {
-  readonly vouching: Vouching
-  readonly logger: Logger
+export interface StateReadyParts extends VouchingParts {
+  /** Does not wait for the join. */
+  readonly syncNow: StateAsker['sync']
   readonly selfName: string
   readonly aloneAfterMs?: number | undefined
   /** Resolves once this node has joined, or is alone by design. */
-  readonly joined: (waiting: StateReadyOptions) => Promise<unknown>
+  readonly joined: (waiting: Waiting) => Promise<Ready>
+  /** Resolves once `atStart` has ended, too. */
+  readonly ready: (waiting: Waiting) => Promise<unknown>
   /** Why this node has ended; undefined while it runs. */
   readonly whyEnded: () => Error | undefined
   /** The other living members that hold state. */
@@ -42,77 +45,93 @@ const PEERS = 3
 const RECOUNT_MS = 250
 /** A cluster that starts waits at most this long for one that may be searching for its seeds. */
 const SOUGHT_MS = 2500
+const SOUGHT_LOOK_MS = 50
+/** Once a member has vouched, the start waits this long for the others. One of them may be paused. */
+const OTHERS_MS = 1000
 
-const UNSETTLED =
-  'state.ready() has timed out, so reads may miss shared values; pass { required: true } to reject instead'
+export class CatchingUp {
+  readonly #parts: StateReadyParts
+  readonly #vouching: Vouching
+  /** The search that runs, or the last one that has failed. */
+  #search: Search | undefined
 
-/** After a timeout it warns and resolves with `settled: false`, or rejects if the values are `required`. */
-export async function stateReady(
-  parts: StateReadyParts,
-  options: StateReadyOptions = {},
-): Promise<StateReady> {
-  checkWaiting(options)
-  checkNames('ready', options)
-  const isRequired = readFlag('required', options)
-  // The first instance of a service waits for `aloneAfterMs`, and must not fail because of that.
-  const defaultMs = READY_MS + (isRequired ? (parts.aloneAfterMs ?? 0) : 0)
-  const { timeoutMs = defaultMs, keys = [], signal } = options
-  checkListOfTexts('keys', keys)
-  const wanted = keys.map(meaningsOf)
-  const endMs = parts.clock.now() + timeoutMs
-  const left = () => ({ signal, timeoutMs: Math.max(0, endMs - parts.clock.now()) })
-  let peersSynced = 0
-  let search: Search | undefined
-  try {
-    await parts.joined(left())
-    if (isRequired) await awaitBeingFound(parts, left)
-    if (reachablePeers(parts).length > 0) {
-      const sync = new LivingSync(parts, left)
-      // Both begin together, so that each comparison or pull counts for both.
-      search = searchOf(parts, { left, onCompare: () => sync.begin() }, isRequired)
-      await parts.vouching.catchUp(search)
-      peersSynced = await sync.finish()
-      search = undefined
+  constructor(parts: StateReadyParts) {
+    this.#parts = parts
+    this.#vouching = new Vouching(parts)
+  }
+
+  /** Why the values have not arrived; undefined unless this node searches for them. */
+  get lateText(): string | undefined {
+    return this.#search && `no member could vouch for the shared values${this.#search.silentText}`
+  }
+
+  /** Resolves when this node has joined and has the values. Only the end of the node rejects it. */
+  async atStart(): Promise<void> {
+    const parts = this.#parts
+    // A restarted seed is alone until its cluster finds it. The first instance is never found, and goes on.
+    while ((await parts.joined({})).alone && parts.mayBeSought())
+      await pause(parts.clock, SOUGHT_LOOK_MS)
+    if (reachablePeers(parts).length === 0) return
+    const ended = new AbortController()
+    const sync = new LivingSync(parts, () => ({ timeoutMs: STEP_MS, signal: ended.signal }))
+    this.#search = this.#searchOf(() => ({}), sync)
+    await this.#vouching.catchUp(this.#search)
+    this.#search = undefined
+    await waitAtMost(parts.clock, { timeoutMs: OTHERS_MS }, sync.finish())
+    ended.abort(ENDED)
+  }
+
+  /** Rejects after a timeout, unless the values are not `required`. */
+  readonly ready = async (options: StateReadyOptions = {}): Promise<StateReady> => {
+    const parts = this.#parts
+    checkWaiting(options)
+    checkNames('ready', options)
+    const isRequired = readFlag('required', options) || options.required === undefined
+    // The first instance of a service waits for `aloneAfterMs`, and must not fail because of that.
+    const { timeoutMs = READY_MS + (parts.aloneAfterMs ?? 0), keys = [], signal } = options
+    checkListOfTexts('keys', keys)
+    const wanted = keys.map(meaningsOf)
+    const left = remaining(parts.clock, { signal, timeoutMs })
+    const sync = new LivingSync(parts, left)
+    let peersSynced = 0
+    let search: Search | undefined
+    try {
+      await parts.joined(left())
+      if (reachablePeers(parts).length > 0) sync.begin()
+      await parts.ready(left())
+      if (reachablePeers(parts).length > 0) {
+        // This node may have begun alone, and met these members later.
+        search = this.#searchOf(left, sync)
+        await this.#vouching.catchUp(search)
+        peersSynced = await sync.finish()
+        search = undefined
+      }
+      for (const one of wanted) await present(parts, one, left())
+      return { settled: true, peersSynced }
+    } catch (error) {
+      if (!isTimeout(error)) throw error
+      if (!isRequired) return { settled: false, peersSynced }
+      const reason = `${messageOf(error)}${search?.silentText ?? ''}`
+      const text = `state.ready: this node lacks the shared values after ${timeoutMs} ms: ${reason}`
+      throw new HearsayError('HEARSAY_TIMEOUT', text, { cause: error })
     }
-    for (const one of wanted) await present(parts, one, left())
-    return { settled: true, peersSynced }
-  } catch (error) {
-    if (!isTimeout(error)) throw error
-    const reason = `${messageOf(error)}${search?.silentText ?? ''}`
-    const text = `state.ready: this node lacks the shared values after ${timeoutMs} ms: ${reason}`
-    if (isRequired) throw new HearsayError('HEARSAY_TIMEOUT', text, { cause: error })
-    parts.logger.warn({ timeoutMs, reason }, UNSETTLED)
-    return { settled: false, peersSynced }
+  }
+
+  /** The search and the sync begin together, so that each comparison or pull counts for both. */
+  #searchOf(left: () => Waiting, sync: LivingSync): Search {
+    const parts = this.#parts
+    const soughtMs = Math.min(SOUGHT_MS, (left().timeoutMs ?? STEP_MS) / 2)
+    return new Search(parts, {
+      left,
+      onCompare: () => sync.begin(),
+      peers: () => reachablePeers(parts),
+      soughtUntilMs: parts.clock.now() + soughtMs,
+      whyEnded: parts.whyEnded,
+    })
   }
 }
 
-/** A restarted seed is alone until its cluster finds it. The first instance is never found, and goes on. */
-async function awaitBeingFound(parts: StateReadyParts, left: () => Waiting): Promise<void> {
-  while (parts.mayBeSought() && reachablePeers(parts).length === 0) {
-    const { signal, timeoutMs = 0 } = left()
-    if (timeoutMs < RECOUNT_MS) return
-    await pause(parts.clock, RECOUNT_MS, signal)
-    // Rejects after an abort, or if the node has ended.
-    await parts.joined(left())
-  }
-}
-
-function searchOf(
-  parts: StateReadyParts,
-  { left, onCompare }: Pick<SearchTerms, 'left' | 'onCompare'>,
-  isRequired: boolean,
-): Search {
-  const soughtMs = isRequired ? Math.min(SOUGHT_MS, (left().timeoutMs ?? 0) / 2) : 0
-  return new Search(parts, {
-    left,
-    onCompare,
-    peers: () => reachablePeers(parts),
-    soughtUntilMs: parts.clock.now() + soughtMs,
-    whyEnded: parts.whyEnded,
-  })
-}
-
-/** Needs fewer members if some fail or leave meanwhile, but never none: the values may have ended with them. */
+/** Needs fewer members if some fail or leave meanwhile. */
 class LivingSync {
   readonly #parts: StateReadyParts
   readonly #left: () => Waiting
@@ -127,7 +146,8 @@ class LivingSync {
   /** Begins to catch up with as many members as are needed now, unless it has already. */
   begin(): Promise<Synced> {
     const peers = Math.min(PEERS, Math.max(1, reachablePeers(this.#parts).length))
-    const call = this.#callByPeers.get(peers) ?? this.#parts.sync({ ...this.#left(), peers })
+    const { signal, timeoutMs } = this.#left()
+    const call = this.#callByPeers.get(peers) ?? this.#parts.syncNow({ signal, timeoutMs, peers })
     this.#callByPeers.set(peers, call)
     // `finish` reports the error, unless the search fails first.
     call.catch(() => {})
@@ -137,17 +157,19 @@ class LivingSync {
   /** Resolves with the number of members that this node has caught up with. */
   async finish(): Promise<number> {
     const calls = new Set<Promise<Synced>>()
-    for (;;) {
+    while (reachablePeers(this.#parts).length > 0) {
       const first = Promise.race(calls.add(this.begin()))
       const hasEnded = Promise.allSettled([first]).then(() => true)
       if ((await waitAtMost(this.#parts.clock, { timeoutMs: RECOUNT_MS }, hasEnded)) === true)
         return (await first).synced
     }
+    return 0
   }
 }
 
-/** Two workers that only dial out cannot reach each other. */
+/** Two workers that only dial out cannot reach each other. A node that acts as plain memberlist gets no values. */
 function reachablePeers({ peerNames, memberView, selfName }: StateReadyParts): readonly string[] {
+  if (memberView(selfName)?.hearsay === false) return []
   const isLeaf = (name: string) => memberView(name)?.isLeaf === true
   return peerNames().filter((name) => !(isLeaf(selfName) && isLeaf(name)))
 }
@@ -177,7 +199,7 @@ function meaningsOf(path: string): readonly Wanted[] {
 async function present(
   { clock, rawMap, whyEnded }: StateReadyParts,
   meanings: readonly Wanted[],
-  waiting: StateReadyOptions,
+  waiting: Waiting,
 ): Promise<void> {
   const isThere = () => meanings.some(({ map, key }) => rawMap(map).has(key))
   if (isThere()) return

@@ -3,9 +3,16 @@
 //
 // Invariant: a member vouches only once it has caught up itself, and it says so before the comparison
 // begins. If none vouches, the search ends after a comparison with all members: that is a cluster that
-// starts. A silent member may be the only one with the values, so it keeps such a search open.
+// starts. A blocked member may be the only one with the values, so it keeps such a search open. One that
+// cannot be reached does not stop a majority.
 
-import { HearsayError, type MemberView, type Millis, Random } from '../../core/index.ts'
+import {
+  type Address,
+  HearsayError,
+  type MemberView,
+  type Millis,
+  Random,
+} from '../../core/index.ts'
 import type { NodeMessages } from '../api/messages-api.ts'
 import type { Waiting } from '../api/waiting-api.ts'
 import { ENDED } from '../base/async/on-abort.ts'
@@ -16,10 +23,12 @@ import { throwIfAborted } from '../base/signals.ts'
 export interface VouchingParts extends Pick<NodeMessages, 'request' | 'onRequest'> {
   readonly clock: Clock
   readonly memberView: (name: string) => MemberView | undefined
-  /** Whether a running cluster may be searching for this node. */
+  /** Whether a running cluster may still turn up. */
   readonly mayBeSought: () => boolean
-  /** When this node has joined or found itself alone; Infinity before. */
-  readonly joinedMs: () => Millis
+  /** When the start of this node has ended; Infinity before. */
+  readonly caughtUpMs: () => Millis
+  /** Whether a process at this address accepts connections and does not answer. */
+  readonly isBlocked: (address: Address) => Promise<boolean>
   /** Whether a large transfer of state to this node is under way. */
   readonly isFetching: () => boolean
   /** Resolves with whether this node has caught up in time: with this member, or else with all. */
@@ -43,9 +52,11 @@ export interface SearchTerms {
 type Answer = 'yes' | 'no' | 'sought'
 
 const REQUEST = 'hearsay:caught-up'
-/** A member that does not wait for the values has them after this time, by its routine comparisons. */
+/** A member that began alone has the values after this time, if a cluster has found it. */
 const ROUTINE_MS = 5000
 const ROUND_MS = 250
+/** A question or a comparison begins anew after this time. */
+export const STEP_MS = 10_000
 /** So many members are asked in a round. The first rounds follow each other without a pause. */
 const ROUND_SIZE = 3
 const HURRIED_ROUNDS = 6
@@ -78,8 +89,8 @@ export class Vouching {
   }
 
   #vouches(): boolean {
-    const { clock, isFetching, joinedMs } = this.#parts
-    const isOld = clock.now() >= Math.max(joinedMs(), this.#searchedMs) + ROUTINE_MS
+    const { clock, isFetching, caughtUpMs } = this.#parts
+    const isOld = clock.now() >= Math.max(caughtUpMs(), this.#searchedMs) + ROUTINE_MS
     this.#hasCaughtUp ||= isOld && this.#searches === 0 && !isFetching()
     return this.#hasCaughtUp
   }
@@ -122,7 +133,7 @@ export class Search {
     const { left, whyEnded } = this.#terms
     try {
       while (!this.#isOver) {
-        const { signal, timeoutMs = 0 } = left()
+        const { signal, timeoutMs = STEP_MS } = left()
         const why = whyEnded()
         if (why !== undefined) throw why
         if (timeoutMs === 0)
@@ -147,7 +158,7 @@ export class Search {
     })
     if (views.length === 0) return ''
     const more = views.length > NAMED_MAX ? ` and ${views.length - NAMED_MAX} more` : ''
-    return `; this node waited for ${views.slice(0, NAMED_MAX).join(', ')}${more}: check whether that process is paused, overloaded or cut off, and raise timeoutMs if this one is short of processor time`
+    return `; this node waited for ${views.slice(0, NAMED_MAX).join(', ')}${more}: check whether that process is paused, overloaded or cut off, and whether this one is short of processor time`
   }
 
   get #isOver(): boolean {
@@ -203,10 +214,10 @@ export class Search {
     if (answer !== undefined) peer.answer = answer
     if (answer === 'yes') {
       peer.step = 'compared'
-      if (!(await this.#catchUp(name))) return
+      const hasCaughtUp = await this.#catchUp(name)
       // A new process under the same name may have answered the comparison.
-      const again = (await this.#ask(name)) ?? 'yes'
-      this.#isVouchedFor ||= again === 'yes'
+      if (hasCaughtUp && ((await this.#ask(name)) ?? 'yes') === 'yes') this.#isVouchedFor = true
+      if (this.#ended.signal.aborted) return
     }
     peer.step = undefined
     this.#progress.check()
@@ -225,9 +236,20 @@ export class Search {
     if (this.#withAll !== undefined) return
     this.#withAll = 'begun'
     const isAlike = await this.#catchUp(undefined)
-    const isComplete = ![...this.#peerByName].some(([name, peer]) => this.#isMissed(name, peer))
-    this.#withAll = isAlike && isComplete && this.#living().length > 0 ? 'done' : undefined
+    this.#withAll = isAlike && (await this.#missesNone()) ? 'done' : undefined
     this.#progress.check()
+  }
+
+  /** Whether no member that has gone during the search may hold values. */
+  async #missesNone(): Promise<boolean> {
+    const { isBlocked, memberView } = this.#parts
+    const missed = [...this.#peerByName].filter(([name, peer]) => this.#isMissed(name, peer))
+    if (missed.length > this.#living().length) return false
+    if (missed.some(([, { answer }]) => answer === 'yes')) return false
+    const checks = missed
+      .flatMap(([name]) => memberView(name) ?? [])
+      .map((one) => isBlocked(one.address))
+    return !(await Promise.all(checks).catch(() => [true])).includes(true)
   }
 
   /** `run` reports the end of the node. */
@@ -238,6 +260,7 @@ export class Search {
   }
 
   #waiting(): Waiting {
-    return { timeoutMs: this.#terms.left().timeoutMs, signal: this.#ended.signal }
+    const { timeoutMs = STEP_MS } = this.#terms.left()
+    return { timeoutMs, signal: this.#ended.signal }
   }
 }

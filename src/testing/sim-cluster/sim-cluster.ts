@@ -2,7 +2,7 @@
 // on the simulator's network and clock. Tests of the protocol use `Cluster` of `hearsay/sim`.
 
 import { HearsayError, type Millis, Random } from '../../core/index.ts'
-import type { Node } from '../../host/index.ts'
+import { awaitStart, type Node } from '../../host/index.ts'
 import { inWaves, Network } from '../../sim/network/index.ts'
 import { ClusterLog } from './cluster-log.ts'
 import {
@@ -73,9 +73,28 @@ export class SimCluster {
   }
 
   /**
-   * Starts one more node, or one that has crashed or left. It joins the others by itself. `options` replace
-   * those of the cluster, so repeat its `label` and `keyring`. With `newAddress` it returns on another machine, as a pod
-   * does, or on another port of its `host`.
+   * Starts one more node, or one that has crashed or left, as `createNode` does: it resolves when the node has joined and
+   * has the shared values. It lets time pass, unless another call does so. The arguments are those of `start`.
+   * @example
+   * const node = await cluster.add('n5')
+   * console.log(node.members().length) // 5
+   */
+  async add(
+    name: string,
+    options?: SimNodeOptions,
+    { newAddress = false }: { readonly newAddress?: boolean } = {},
+  ): Promise<Node> {
+    const node = this.#nodes.start(name, options, { newAddress, waitUntilReady: true })
+    const own = this.#nodes.entry(name).options
+    const started = awaitStart(node, own)
+    await (this.#time.isRunning ? started : this.#time.runUntilSettled(started))
+    return node
+  }
+
+  /**
+   * Starts a node and returns at once, as with `waitUntilReady: false`: its calls wait for the join, and its reads throw until then.
+   * `options` replace those of the cluster, so repeat its `label` and `keyring`. With `newAddress` it returns on another
+   * machine, as a pod does, or on another port of its `host`.
    * @example
    * cluster.start('n5')
    * await cluster.until(() => cluster.viewsAgree())
@@ -86,7 +105,7 @@ export class SimCluster {
     options?: SimNodeOptions,
     { newAddress = false }: { readonly newAddress?: boolean } = {},
   ): Node {
-    return this.#nodes.start(name, options, newAddress)
+    return this.#nodes.start(name, options, { newAddress })
   }
 
   /**

@@ -6,8 +6,7 @@ import { SimCluster } from './sim-cluster.ts'
 const FORMED_WITHIN_MS = 120_000
 
 /**
- * Starts nodes that join each other, and resolves when all know each other. Their `ready()` and
- * `state.ready()` then need no `complete`. Rejects with `HEARSAY_CONFIG`, which lists
+ * Starts nodes that join each other, and resolves when all are ready and know each other. Rejects with `HEARSAY_CONFIG`, which lists
  * every wrong option.
  * @example
  * import { simCluster } from 'hearsay/testing'
@@ -22,6 +21,9 @@ export async function simCluster(options: SimClusterOptions): Promise<SimCluster
   // A large cluster starts in waves, and the first members may agree before the last ones start.
   const isWhole = () => cluster.names.length === plan.names.length && cluster.viewsAgree()
   await cluster.until(isWhole, { withinMs: FORMED_WITHIN_MS })
+  await cluster.complete(Promise.all(cluster.nodes.map((node) => node.ready())), {
+    withinMs: FORMED_WITHIN_MS,
+  })
   cluster.lose(plan.loss)
   return cluster
 }

@@ -66,7 +66,11 @@ export class VirtualNodes {
     this.#calls = new WaitingCalls(parts.time)
   }
 
-  start(name: string, options: SimNodeOptions | undefined, isMoved: boolean): Node {
+  start(
+    name: string,
+    options: SimNodeOptions | undefined,
+    { newAddress = false, waitUntilReady = false },
+  ): Node {
     const before = this.#entries.get(name)
     if (before?.fate === 'runs') {
       throw new HearsayError(
@@ -75,7 +79,7 @@ export class VirtualNodes {
       )
     }
     const own = options ?? before?.options ?? this.#parts.plan.optionsOf(name)
-    const stays = before !== undefined && !isMoved && before.options.host === own.host
+    const stays = before !== undefined && !newAddress && before.options.host === own.host
     const address = stays ? before.address : this.#machines.nextAddress(own.host)
     const config = configOf(name, address, own)
     throwIfAborted(own.signal)
@@ -92,6 +96,7 @@ export class VirtualNodes {
       runId: seed,
       limits: own.limits,
       aloneAfterMs: own.aloneAfterMs,
+      waitUntilReady,
       splitBrain: own.splitBrain ?? this.#parts.plan.splitBrain,
       signal: own.signal,
       tracing: own.tracing,

@@ -3,6 +3,7 @@
 // application, takes no virtual time.
 
 import { HearsayError, type Millis } from '../../core/index.ts'
+import { codeOf } from '../../host/base/thrown.ts'
 import { show } from '../../host/index.ts'
 import { Agenda } from '../../sim/network/index.ts'
 import { realTurn } from './real-turn.ts'
@@ -47,6 +48,20 @@ export class VirtualTime {
     })
   }
 
+  /** Lets time pass until the very moment at which a promise with a time limit of its own settles. */
+  async runUntilSettled(promise: Promise<void>): Promise<void> {
+    let isSettled = false
+    void Promise.allSettled([promise]).then(() => {
+      isSettled = true
+    })
+    await this.#alone(async () => {
+      for (await realTurn(); !isSettled && this.#failure === undefined; await realTurn())
+        this.agenda.runUntil(this.agenda.nextMs)
+    })
+    if (this.#failure !== undefined) throw this.#failure
+    await promise
+  }
+
   /** Runs `action` after `ms`. */
   after(ms: Millis, action: () => void): void {
     checkMs(ms)
@@ -89,10 +104,20 @@ export class VirtualTime {
 
 /** Rejects async conditions: a promise counts as true, so the test could never fail. */
 function answerOf(isSo: () => unknown): boolean {
-  const answer = isSo()
+  const answer = unlessNotReady(isSo)
   if (typeof answer === 'boolean') return answer
   const text = `a condition must return true or false, got ${show(answer)}; use complete() for a promise`
   throw new HearsayError('HEARSAY_CONFIG', text)
+}
+
+/** A condition that reads from a node which is still joining is not met yet. */
+function unlessNotReady(isSo: () => unknown): unknown {
+  try {
+    return isSo()
+  } catch (error) {
+    if (codeOf(error) === 'HEARSAY_NOT_READY') return false
+    throw error
+  }
 }
 
 function checkMs(ms: unknown): void {

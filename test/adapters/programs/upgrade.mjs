@@ -14,7 +14,7 @@ for (const name of ['released', 'hearsay']) {
     name,
     keyring: [Buffer.alloc(32, 7)],
     bind: '127.0.0.1:0',
-    join: members[0]?.node.address,
+    join: members[0]?.node.address ?? [],
     logger: false,
   }
   members.push({ ...all, node: await all.createNode(options) })

@@ -78,7 +78,9 @@ export class FakeState {
       faults,
       effects: new EffectCalls({ faults, clock: realClock(), logger: guardedLogger(undefined) }),
       mayBeSought: () => false,
-      joinedMs: () => 0,
+      caughtUpMs: () => 0,
+      isBlocked: async () => false,
+      gate: { checkRead: () => {} },
       catchUp: async () => true,
       selfName,
       reads,
@@ -100,7 +102,9 @@ export class FakeState {
         if (needed < HOLDERS) return { synced: needed, needed }
         throw new HearsayError('HEARSAY_TIMEOUT', 'too few members answered')
       },
-      joined: async () => {},
+      joined: async () => ({ size: 1, alone: true }),
+      ready: async () => {},
+      syncNow: async () => ({ synced: 0, needed: 0 }),
       clock: new ManualClock(),
       peerNames: () => [],
       wallOffsetMs: () => 0,

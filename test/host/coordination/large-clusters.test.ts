@@ -91,6 +91,8 @@ test('1000 waiting members form one tree, with at most 40 at one parent', () => 
 
 test('among many members, keys and counts outlast quick restarts and a deployment', async () => {
   await using cluster = await settled({ nodes: 18 })
+  // The links of the start close.
+  await cluster.run(70_000)
   const claimAll = async (name: string) => {
     const claims = KEYS.map((key, i) =>
       cluster.node(name).claim(key, { ttlMs: 600_000, quorum: i > 35 ? 'majority' : undefined }),

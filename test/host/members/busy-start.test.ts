@@ -19,16 +19,6 @@ test('with turns of 500 ms, the first hit beside a silent seed takes two turns',
   expect(await durationOf(cluster, store.increment('client'))).toBeLessThanOrEqual(1000)
 })
 
-test.each([100, 200, 400, 600])(
-  'with turns of %i ms, a message beside a silent seed goes out in the first turn after 5 s',
-  async (turnMs) => {
-    await using cluster = await simCluster({ nodes: 1, options: QUIET })
-    const topic = besideSilentSeed(cluster).topic('news')
-    cluster.busy('new', turnMs)
-    expect(await durationOf(cluster, topic.publish('started'))).toBeLessThanOrEqual(5000 + turnMs)
-  },
-)
-
 test('three loads in a row lose no count', async () => {
   await using cluster = await simCluster({ nodes: 3, options: QUIET })
   const clients = Array.from({ length: 60 }, (_, at) => `client ${at}`)

@@ -26,6 +26,8 @@ async function running(count: number, options = RIGHT, tcpOnly = false) {
   return { cluster, lines, old, ready, start }
 }
 
+/** The seeds of each new cluster wait 2 s for an older one to find them. */
+const FIRST_MS = 2400
 const held = (length: number) => Array(length).fill(expect.stringContaining('To start anew'))
 const all = (length: number) => Array(length).fill('ready')
 
@@ -71,9 +73,9 @@ test.each([
   expect(await ready(fresh)).toEqual(all(2))
 })
 
-test('a majority begins at once beside a seed with an outdated key', async () => {
+test('a majority begins without delay beside a seed with an outdated key', async () => {
   const { ready, start } = await running(1, WRONG)
-  expect(await ready(start('new', 2, RIGHT), 400)).toEqual(all(2))
+  expect(await ready(start('new', 2, RIGHT), FIRST_MS)).toEqual(all(2))
 })
 
 test('a newcomer joins a running cluster at once, however many seeds have another key', async () => {
@@ -88,9 +90,9 @@ test.each([0, 2000])(
   async (blockMs) => {
     const { cluster, lines, ready, start } = await running(3)
     for (const name of names('old', 3)) cluster.block(name, blockMs)
-    expect(await ready(start('new', 2, { ...WRONG, label: 'green' }), blockMs + 400)).toEqual(
-      all(2),
-    )
+    expect(
+      await ready(start('new', 2, { ...WRONG, label: 'green' }), Math.max(FIRST_MS, blockMs + 400)),
+    ).toEqual(all(2))
     expect(lines.join()).toContain('begins a new cluster')
   },
 )
@@ -120,11 +122,39 @@ test('a script with a node in each cluster keeps the values when a label is adde
   for (const { state } of fresh) expect(state.map('flags').keys()).toEqual(['old0', 'old1'])
 })
 
-test('newcomers wait 3 s for paused seeds, so a limit of 5 s is enough', async () => {
-  const { cluster, ready, start } = await running(2)
-  for (const name of names('old', 2)) cluster.block(name, 30_000)
-  const fresh = start('new', 2, RIGHT)
-  const patient = fresh.map((node) => node.ready({ timeoutMs: 5000 }))
-  expect(await ready(fresh, 2900)).toEqual(Array(2).fill(expect.stringContaining('checks whether')))
-  expect(await cluster.complete(patient)).toMatchObject([{ size: 2 }, { size: 2 }])
+test.each([
+  ['one', 1, RIGHT],
+  ['two', 2, RIGHT],
+  ['five', 5, RIGHT],
+  ['five unlabelled', 5, { label: '', keyring: [] }],
+])(
+  '%s newcomers wait for the only member while it blocks, and get its values',
+  async (_, count, options) => {
+    const { cluster, old, ready, start } = await running(1, options)
+    await cluster.complete(old.map(({ state }) => state.map('flags').set('sale', true)))
+    cluster.block('old0', 45_000)
+    const fresh = start('new', count, options)
+    expect(await ready(fresh, 40_000)).toEqual(
+      Array(count).fill(expect.stringMatching(/10\.0\.0\.1:7946:? .*accepts connections but/)),
+    )
+    expect(await ready(fresh, 40_000)).toEqual(all(count))
+    for (const { state } of fresh) expect(state.map('flags').get('sale')).toBe(true)
+  },
+)
+
+test('a majority begins beside a seed whose host is lost', async () => {
+  const { cluster, ready, start } = await running(1)
+  await cluster.end(['old0'], 'lost host')
+  expect(await ready(start('new', 2, RIGHT), FIRST_MS + 1000)).toEqual(all(2))
+})
+
+test('a single newcomer begins beside another label as quickly as without it', async () => {
+  const { ready, start } = await running(3)
+  expect(await ready(start('new', 1, { ...RIGHT, label: 'green' }), FIRST_MS)).toEqual(all(1))
+})
+
+test('a node whose seeds all have another label does not begin alone', async () => {
+  const { cluster, ready } = await running(2)
+  const stranger = cluster.start('no-seed', { ...RIGHT, label: 'shpo' })
+  expect(await ready([stranger])).toEqual([expect.stringContaining('its label differs')])
 })

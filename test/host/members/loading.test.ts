@@ -71,24 +71,6 @@ test.each(['before', 'after'])(
   },
 )
 
-describe.each([true, false])('after 5 s without a join, with receipts: %s', (receipts) => {
-  async function warningsOf(hasJoinedSince: boolean) {
-    await using cluster = await simCluster({ nodes: 1 })
-    cluster.partition(['n1'], { healMs: 7000 })
-    const logger = spyLogger()
-    const node = cluster.start('new', { logger })
-    await (hasJoinedSince ? cluster.complete(node.ready()) : cluster.run(6000))
-    const topic = node.topic('news', { receipts })
-    for (const text of ['first', 'second']) await cluster.complete<unknown>(topic.publish(text))
-    return logger.warn.mock.calls.filter(([, text]) => text.includes('its messages reach only'))
-  }
-
-  test('the first message warns', async () => expect(await warningsOf(false)).toHaveLength(1))
-
-  test('no message warns once the node has joined', async () =>
-    expect(await warningsOf(true)).toEqual([]))
-})
-
 describe('a process with counts that leaves', () => {
   async function leave(cluster: SimCluster, name: string): Promise<void> {
     const startMs = cluster.nowMs

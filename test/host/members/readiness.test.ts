@@ -34,27 +34,28 @@ function newReadiness(alive: number): Readiness {
   })
 }
 
-function pass(): void {
+async function pass(): Promise<void> {
   for (const run of soon.splice(0)) run()
+  await Promise.resolve()
 }
 
 function wait(readiness: Readiness, atLeast?: number): void {
-  const resolve = (ready: Ready) => results.push(ready)
-  readiness.await(atLeast, { resolve, reject: () => expect.unreachable() })
+  void readiness.wait({ atLeast }, 'ready').then((ready) => results.push(ready))
 }
 
-test('is not reached while other members reject the name, however many are alive', () => {
+test('is not reached while other members reject the name, however many are alive', async () => {
   const readiness = newReadiness(3)
   readiness.obstacleChanged({ kind: 'name-taken', holder: HOLDER })
   readiness.roundEnded({ joined: true, alone: false })
+  readiness.valuesArrived()
   wait(readiness)
   wait(readiness, 3)
-  pass()
+  await pass()
   expect(results).toEqual([])
   expect(readiness.obstacleText).toContain('10.0.0.7:7946')
   expect(readiness.obstacleText).toContain('db-0')
   readiness.obstacleChanged(undefined)
-  pass()
+  await pass()
   expect(results).toEqual([
     { size: 3, alone: false },
     { size: 3, alone: false },

@@ -51,7 +51,7 @@ describe('seeds', () => {
         ? { kind: 'joined', reached: command.seeds.map(({ seed }) => seed), failures: [] }
         : undefined,
     )
-    machine.rows.push(row('a'), row('b'))
+    machine.rows.push(row('a'), row('b', { hearsay: false }))
     const { node, clock } = start(machine, {
       seeds: ['s', 'slow', 'gone'],
       resolve: (_seeds, { onTargets } = {}) => {
@@ -96,7 +96,7 @@ describe('seeds', () => {
     const machine = answering(({ kind }) =>
       kind === 'seeds' ? { kind: 'joined', reached: ['s'], failures: [] } : undefined,
     )
-    machine.rows.push(row('a'), row('b'))
+    machine.rows.push(row('a'), row('b', { hearsay: false }))
     const { node, clock } = seeded(machine)
     const ready = node.ready()
     await settled()
@@ -374,8 +374,10 @@ describe('the first instance', () => {
         () => true,
         () => false,
       )
-      await settled()
-      clock.run(5000)
+      for (const ms of [4000, 1000]) {
+        await settled()
+        clock.run(ms)
+      }
       expect(await ready).toBe(isReady)
       expect(lines.at(-1)).toContain(line)
     },

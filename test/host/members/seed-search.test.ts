@@ -115,11 +115,11 @@ describe('state.ready({ required: true }) of an only seed', () => {
     await expect(cluster.complete([ready])).rejects.toThrow(end)
   })
 
-  test.each([500, 10_000])('resolves within %d ms in a new cluster', async (timeoutMs) => {
+  test('resolves within 2.5 s in a new cluster', async () => {
     const cluster = new FixedSeeds(['a'])
-    const ready = cluster.start('a').state.ready({ required: true, timeoutMs })
+    const ready = cluster.start('a').state.ready({ required: true })
     expect(await cluster.complete([ready])).toEqual([{ settled: true, peersSynced: 0 }])
-    expect(cluster.time.nowMs).toBeLessThanOrEqual(Math.min(timeoutMs, 2500))
+    expect(cluster.time.nowMs).toBeLessThanOrEqual(2500)
   })
 })
 

@@ -1,6 +1,6 @@
-// After a load, no call waits for the join longer than the plain 5 s. The first one without a join warns.
+// Calls that a process makes before its join, also after a load. They reach all members, or reject.
 
-import { expect, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import type { Node } from '../../../src/index.ts'
 import { type SimCluster, simCluster } from '../../../src/testing/index.ts'
 import { besideSilentSeed, durationOf, QUIET } from './starts.ts'
@@ -24,87 +24,33 @@ async function loadingBesideOneDeadSeed(cluster: SimCluster) {
   return topic
 }
 
-const publishWith = (node: Node, signal: AbortSignal) =>
-  node.topic('news').publish('started', { signal })
-const subscribersWith = (node: Node, signal: AbortSignal) =>
-  node.topic('news').subscribers({ signal })
-
-test.each([
-  [1000, 5000],
-  [4000, 5000],
-  [4900, 5000],
-  [6000, 6000],
-])('beside a silent seed, a load of %i ms holds a caller until %i ms', async (loadMs, untilMs) => {
-  await using cluster = await simCluster({ nodes: 1, options: QUIET })
-  const publishing = besideSilentSeed(cluster).topic('news').publish('started')
-  cluster.freeze('new', loadMs)
-  expect(await durationOf(cluster, publishing)).toBe(untilMs)
-})
-
 const CALLS = {
   publish: (node: Node) => node.topic('news').publish('started'),
   'publish without receipts': (node: Node) => node.topic('news', PLAIN).publish('started'),
   query: async (node: Node) => await node.query('price', ''),
   sendAll: (node: Node) => node.channel('orders').sendAll('tea'),
   subscribers: (node: Node) => node.topic('news').subscribers(),
-  request: (node: Node) => node.request('n1', 'price', '').catch(() => {}),
-  send: (node: Node) =>
-    node
-      .channel('orders')
-      .send('n1', 'tea')
-      .catch(() => {}),
+  request: (node: Node) => node.request('n1', 'price', ''),
+  send: (node: Node) => node.channel('orders').send('n1', 'tea'),
+  broadcast: (node: Node) => node.broadcast('started'),
+  write: (node: Node) => node.state.map('flags').set('sale', true),
+  'write with acks: 1': (node: Node) => node.state.own.set('load', '1', { acks: 1 }),
+  sync: (node: Node) => node.state.sync(),
+  lock: (node: Node) => node.lock('stock', () => {}, { timeoutMs: 8000 }),
+  once: (node: Node) => node.once('migration', () => {}, { ttlMs: 60_000 }),
 }
 
 test.each(Object.entries(CALLS))(
-  'after a load, %s uses up no deadline of its caller, and warns once that there was no join',
+  'beside a silent seed, %s rejects at its limit and names the seed',
   async (_, call) => {
-    const warn = vi.fn()
-    const logger = { debug() {}, info() {}, warn, error() {} }
-    await using cluster = await simCluster({ nodes: 1, options: { logger } })
-    const node = await loadedBesideSilentSeed(cluster)
-    expect(await durationOf(cluster, Promise.all([call(node), call(node)]))).toBe(0)
-    expect(warn.mock.calls.filter(([, text]) => /await node.ready/.test(text))).toHaveLength(1)
-  },
-)
-
-const slowly = (cluster: SimCluster, ms: number) => () =>
-  new Promise<string>((done) => cluster.after(ms, () => done('7')))
-
-test.each([
-  ['any member', async (node: Node) => (await node.request({}, 'price', '', SECOND)).text],
-  ['this node', async (node: Node) => (await node.request(node.name, 'price', '', SECOND)).text],
-  ['all members', async (node: Node) => (await node.query('price', '', SECOND)).answers[0]?.text],
-])('after a load, a handler of this node has the limit of a call to %s', async (_, ask) => {
-  const publishing = (cluster: SimCluster, node: Node) => () =>
-    node.topic('asked').publish('').then(slowly(cluster, 990))
-  for (const handlerOf of [(cluster: SimCluster) => slowly(cluster, 990), publishing]) {
     await using cluster = await simCluster({ nodes: 1, options: QUIET })
     const node = await loadedBesideSilentSeed(cluster)
-    node.onRequest('price', handlerOf(cluster, node))
-    expect(await cluster.complete(ask(node))).toBe('7')
-  }
-})
-
-test('after a load, a handler that publishes answers before the signal of its request aborts', async () => {
-  await using cluster = await simCluster({ nodes: 1, options: QUIET })
-  const node = await loadedBesideSilentSeed(cluster)
-  node.onRequest('order', async () => void (await node.topic('orders').publish('tea')))
-  const { signal } = new AbortController()
-  expect(await durationOf(cluster, node.request({}, 'order', '', { signal }))).toBe(0)
-})
-
-test.each([true, false])(
-  'after a load, the own subscriber receives a message at once and only once, with receipts: %s',
-  async (receipts) => {
-    await using cluster = await simCluster({ nodes: 1, options: QUIET })
-    const topic = (await loadedBesideSilentSeed(cluster)).topic('news', { receipts })
-    const heard = vi.fn()
-    expect(await durationOf(cluster, topic.subscribe(heard))).toBe(0)
-    void topic.publish('started')
-    await cluster.run(1)
-    expect(heard).toHaveBeenCalledOnce()
-    await cluster.run(10_000)
-    expect(heard).toHaveBeenCalledOnce()
+    await expect(cluster.complete<unknown>(call(node), { withinMs: 10_100 })).rejects.toMatchObject(
+      {
+        code: 'HEARSAY_TIMEOUT',
+        message: expect.stringMatching(/joining the cluster.*10\.0\.0\.1:7946/),
+      },
+    )
   },
 )
 
@@ -116,7 +62,7 @@ async function afterLoad<T>(cluster: SimCluster, calls: (node: Node) => Promise<
   return await cluster.complete(result)
 }
 
-test('after a load and `ready`, calls reach this node and the others, each once', async () => {
+test('after a load, calls reach this node and the others, each once', async () => {
   await using cluster = await simCluster({ nodes: 2, options: QUIET })
   const serve = (node: Node) => {
     node.onRequest('name', () => node.name)
@@ -127,7 +73,6 @@ test('after a load and `ready`, calls reach this node and the others, each once'
   const [delivery, { answers }, subscribers, sent, answer] = await afterLoad(
     cluster,
     async (node) => {
-      await node.ready()
       await serve(node)
       return Promise.all([
         node.topic('news').publish('started', SECOND),
@@ -148,104 +93,19 @@ test('after a load and `ready`, calls reach this node and the others, each once'
 })
 
 test.each([true, false])(
-  'a message that misses the join leaves a gap, and overwrites no newer one, with receipts: %s',
+  'a message from before the join arrives, and overwrites no newer one, with receipts: %s',
   async (receipts) => {
     await using cluster = await simCluster({ nodes: 2, options: QUIET })
     const heard: string[] = []
-    const onGap = vi.fn()
     const news = cluster.node('n2').topic('news')
-    cluster.node('n2').on('gap', onGap)
     await cluster.complete(news.subscribe(({ text }) => heard.push(text)))
     await afterLoad(cluster, async (node) => {
       await node.topic('news', { receipts }).publish('old price')
+      await new Promise<void>((arrived) => cluster.after(receipts ? 0 : 100, arrived))
       await news.publish('new price')
     })
     await cluster.run(10_000)
-    expect(heard).toEqual(['new price'])
-    expect(onGap).toHaveBeenCalled()
-  },
-)
-
-test('after a load and `ready`, a message causes no warning', async () => {
-  const warn = vi.fn()
-  const logger = { debug() {}, info() {}, warn, error() {} }
-  await using cluster = await simCluster({ nodes: 2, options: { logger } })
-  await afterLoad(cluster, (node) => node.ready().then(() => CALLS.publish(node)))
-  expect(warn.mock.calls.filter(([, text]) => /not ready after/.test(text))).toEqual([])
-})
-
-test('after a load, a loop of publishes ends before an early `close`', async () => {
-  await using cluster = await simCluster({ nodes: 1, options: QUIET })
-  const node = await loadedBesideSilentSeed(cluster)
-  const heard = vi.fn()
-  await cluster.complete(node.topic('news').subscribe(heard))
-  cluster.after(100, () => void node.close())
-  for (const text of 'abcde') await cluster.complete(node.topic('news').publish(text))
-  expect(heard).toHaveBeenCalledTimes(5)
-})
-
-test('after a load beside a silent seed, a message delays no leave', async () => {
-  const leaveAfter = async (messages: number) => {
-    await using cluster = await simCluster({ nodes: 1, options: QUIET })
-    const node = await loadedBesideSilentSeed(cluster)
-    for (let count = 0; count < messages; count++) await node.topic('news', PLAIN).publish('')
-    return await durationOf(cluster, node.leave())
-  }
-  expect(await leaveAfter(1)).toBe(await leaveAfter(0))
-})
-
-test.each([
-  [0, 7000],
-  [5500, 200],
-])(
-  'after a load beside a silent seed, a message from %i ms on meets its limit of %i ms',
-  async (atMs, timeoutMs) => {
-    await using cluster = await simCluster({ nodes: 1, options: QUIET })
-    const topic = besideSilentSeed(cluster).topic('news')
-    cluster.freeze('new', 3000)
-    await cluster.run(atMs)
-    const publishing = topic.publish('started', { timeoutMs })
-    expect(await durationOf(cluster, publishing)).toBeLessThan(timeoutMs)
-  },
-)
-
-test.each([
-  [0, 0],
-  [1000, 1500],
-])(
-  'after a load of 6 s, a message with a limit of %i ms goes out, also if a block of %i ms follows',
-  async (timeoutMs, blockMs) => {
-    await using cluster = await simCluster({ nodes: 1, options: QUIET })
-    const topic = besideSilentSeed(cluster).topic('news')
-    const heard = vi.fn()
-    void topic.subscribe(heard)
-    cluster.freeze('new', 6000)
-    await cluster.run(6010)
-    const publishing = topic.publish('started', { timeoutMs })
-    if (blockMs > 0) cluster.freeze('new', blockMs)
-    await cluster.complete(publishing)
-    expect(heard).toHaveBeenCalledOnce()
-  },
-)
-
-test.each([
-  [6000, 6010, 20],
-  [3000, 0, 5100],
-  [3000, 5300, 20],
-  [6000, 7000, 20],
-  [6000, 0, 6500],
-])(
-  'after a load of %i ms beside a silent seed, calls from %i ms on end before their signal aborts %i ms later',
-  async (loadMs, atMs, abortMs) => {
-    for (const call of [publishWith, subscribersWith]) {
-      await using cluster = await simCluster({ nodes: 1, options: QUIET })
-      const node = besideSilentSeed(cluster)
-      cluster.freeze('new', loadMs)
-      await cluster.run(atMs)
-      const controller = new AbortController()
-      cluster.after(abortMs, () => controller.abort())
-      expect(await durationOf(cluster, call(node, controller.signal))).toBeLessThan(abortMs)
-    }
+    expect(heard).toEqual(['old price', 'new price'])
   },
 )
 
@@ -265,25 +125,4 @@ test('after a load, `subscribers` with a short limit finds those that are alive'
   const topic = await loadingBesideOneDeadSeed(cluster)
   await cluster.run(6020)
   expect(await cluster.complete(topic.subscribers({ timeoutMs: 150 }))).toEqual(['n2'])
-})
-
-test.each([
-  ['a silent seed', besideSilentSeed],
-  ['a seed that is well', (cluster: SimCluster) => cluster.start('new')],
-])('beside %s, a message whose limit ends late in a load still goes out', async (_, start) => {
-  await using cluster = await simCluster({ nodes: 1, options: QUIET })
-  const topic = start(cluster).topic('news')
-  const heard = vi.fn()
-  void topic.subscribe(heard)
-  const publishing = topic.publish('started', { timeoutMs: 5000 })
-  cluster.freeze('new', 6000)
-  expect(await durationOf(cluster, publishing)).toBeLessThanOrEqual(6001)
-  expect(heard).toHaveBeenCalledOnce()
-})
-
-test('a message whose limit ends early in a load still goes out', async () => {
-  await using cluster = await simCluster({ nodes: 1, options: QUIET })
-  const publishing = besideSilentSeed(cluster).topic('news').publish('started', { timeoutMs: 4000 })
-  cluster.freeze('new', 6000)
-  expect(await durationOf(cluster, publishing)).toBe(6000)
 })

@@ -113,8 +113,9 @@ describe('catching up before a read', () => {
       seed: 68,
       options: { stateSyncIntervalMs: 600_000 },
     })
+    const { state_syncs_total: atStart = 0 } = cluster.node('n2').metrics()
     await settled(cluster, cluster.node('n2').state.sync({ peers: 2 }))
-    expect(cluster.node('n2').metrics()).toMatchObject({ state_syncs_total: 2 })
+    expect(cluster.node('n2').metrics()).toMatchObject({ state_syncs_total: atStart + 2 })
     expect(cluster.node('n2').metrics().state_pulls_total ?? 0).toBe(0)
     cluster.partition(['n3'], { healMs: 5000 })
     for (let i = 0; i < 40; i++) await cluster.node('n1').state.own.set(`k${i}`, 'x'.repeat(20_000))
@@ -242,7 +243,7 @@ describe('being ready', () => {
     // Whatever its codec: all that is asked is whether it is there.
     await cluster.node('n1').state.map('m', { codec: codecs.text() }).set('k', 'no {json}')
     expect(await settled(cluster, ready)).toEqual({ settled: true, peersSynced: 1 })
-    const vain = state.ready({ keys: ['m/never'], timeoutMs: 500 })
+    const vain = state.ready({ keys: ['m/never'], timeoutMs: 500, required: false })
     expect(await settled(cluster, vain)).toEqual({ settled: false, peersSynced: 1 })
     await expect(state.ready({ timeoutMs: -1 })).rejects.toMatchObject({ code: 'HEARSAY_CONFIG' })
     for (const path of ['none', '/k', 'm/', '']) {
@@ -294,7 +295,7 @@ describe('a node that is still joining', () => {
   test('passes on its writes before it leaves', async () => {
     await using cluster = await simCluster({ nodes: 3, seed: 84 })
     const job = cluster.start('job')
-    await job.state.counter('done').add(1)
+    void job.state.counter('done').add(1)
     await settled(cluster, job.leave())
     expect(cluster.node('n1').state.counter('done').value).toBe(1)
   })
@@ -304,7 +305,7 @@ describe('a node that is still joining', () => {
     const heard: string[] = []
     cluster.node('n1').on('user', ({ name }) => void heard.push(name))
     const job = cluster.start('job')
-    await job.broadcast('done')
+    void job.broadcast('done')
     await settled(cluster, job.leave())
     await cluster.run(2000)
     expect(heard).toEqual(['done'])
@@ -315,9 +316,9 @@ describe('a node that is still joining', () => {
     const warn = vi.fn()
     const job = cluster.start('job', { logger: { debug() {}, info() {}, warn, error() {} } })
     cluster.partition(['job'])
-    await job.state.counter('done').add(1)
+    void job.state.counter('done').add(1)
     const left = vi.fn()
-    void job.leave({ timeoutMs: 1000 }).then(left)
+    void job.leave({ timeoutMs: 1000 }).then(left, left)
     await cluster.run(1000)
     expect(left).toHaveBeenCalled()
     expect(warn).toHaveBeenCalledWith(
@@ -330,10 +331,10 @@ describe('a node that is still joining', () => {
     await using cluster = await simCluster({ nodes: 3, seed: 83 })
     const { state } = cluster.start('n4')
     cluster.partition(['n4'])
-    await expect(state.own.set('k', 'v', MOST)).rejects.toThrow('only this node holds it')
+    await expect(state.own.set('k', 'v', MOST)).rejects.toThrow('joining the cluster: not within')
     await expect(settled(cluster, state.sync())).rejects.toMatchObject({
       code: 'HEARSAY_TIMEOUT',
-      message: expect.stringMatching(/^sync: joining the cluster: not within 5000 ms/),
+      message: expect.stringMatching(/^joining the cluster: not within 5000 ms/),
     })
   })
 })
@@ -385,15 +386,12 @@ describe("a write with acks: 'all'", () => {
   })
 })
 
-test('ready warns on a node that cannot join, or rejects if the values are required', async () => {
-  const logger = { debug() {}, info() {}, warn: vi.fn(), error() {} }
+test('ready rejects on a node that cannot join, unless the values are not required', async () => {
   await using cluster = await simCluster({ nodes: 1 })
-  const { state } = cluster.start('late', { logger, keyring: [new Uint8Array(16).fill(7)] })
-  expect(await cluster.complete(state.ready())).toEqual({ settled: false, peersSynced: 0 })
-  expect(logger.warn).toHaveBeenCalledWith(expect.anything(), expect.stringContaining('required'))
-  await expect(cluster.complete(state.ready({ required: true }))).rejects.toMatchObject({
-    code: 'HEARSAY_TIMEOUT',
-  })
+  const { state } = cluster.start('late', { keyring: [new Uint8Array(16).fill(7)] })
+  await expect(cluster.complete(state.ready())).rejects.toMatchObject({ code: 'HEARSAY_TIMEOUT' })
+  const unsettled = await cluster.complete(state.ready({ required: false }))
+  expect(unsettled).toEqual({ settled: false, peersSynced: 0 })
 })
 
 test('a newcomer becomes ready once a paused member has failed', async () => {

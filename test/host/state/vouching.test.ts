@@ -26,6 +26,14 @@ async function flagsWhenReady(node: Node): Promise<number> {
 const startAll = (cluster: SimCluster, count: number) =>
   range(count).map((at) => cluster.start(`new-${at}`))
 
+/** Starts newcomers, and returns as soon as they all know each other. Without UDP, none has compared with `n1` yet. */
+async function joinedWithoutValues(cluster: SimCluster, count: number): Promise<Node[]> {
+  cluster.block('udp', ['n1'])
+  const newcomers = startAll(cluster, count)
+  while (!newcomers.every((node) => node.members().length === count + 1)) await cluster.run(0.1)
+  return newcomers
+}
+
 const messageOf = (promise: Promise<unknown>) => promise.then(String, ({ message }) => message)
 
 test.each([
@@ -73,13 +81,19 @@ test('newcomers reject while the members with the values are silent, and name th
   await using cluster = await simCluster({ nodes: 1, options })
   const { address } = cluster.node('n1')
   await cluster.run(10_000)
-  const newcomers = startAll(cluster, 4)
-  await cluster.complete(Promise.all(newcomers.map((node) => node.ready())))
   await cluster.node('n1').state.map('flags').set('kill switch', true)
+  const newcomers = await joinedWithoutValues(cluster, 4)
   cluster.freeze('n1', 60_000)
   const errors = newcomers.map((node) => messageOf(flagsWhenReady(node)))
   for (const error of await cluster.complete(Promise.all(errors)))
     expect(error).toContain(`waited for n1 at ${address}: check`)
+})
+
+test('members that start together become ready although the host of one is lost', async () => {
+  await using cluster = await simCluster({ nodes: 1, options })
+  const newcomers = await joinedWithoutValues(cluster, 3)
+  cluster.crash('n1')
+  expect(await cluster.complete(Promise.all(newcomers.map((node) => node.ready())))).toHaveLength(3)
 })
 
 test('seeds that restart together wait for the members that search for them', async () => {
@@ -92,17 +106,12 @@ test('seeds that restart together wait for the members that search for them', as
   expect(seen).toEqual([1, 1])
 })
 
-test.each([1000, 10_000])(
-  'the seeds of a new cluster become ready within %i ms',
-  async (timeoutMs) => {
-    const cluster = new FixedSeeds(['a', 'b'])
-    const ready = ['a', 'b'].map((name) =>
-      cluster.start(name).state.ready({ timeoutMs, ...REQUIRED }),
-    )
-    expect(await cluster.complete(ready)).toEqual(Array(2).fill({ settled: true, peersSynced: 1 }))
-    expect(cluster.time.nowMs).toBeLessThan(3000)
-  },
-)
+test('the seeds of a new cluster become ready within 3 s', async () => {
+  const cluster = new FixedSeeds(['a', 'b'])
+  const ready = ['a', 'b'].map((name) => cluster.start(name).state.ready())
+  expect(await cluster.complete(ready)).toEqual(Array(2).fill({ settled: true, peersSynced: 1 }))
+  expect(cluster.time.nowMs).toBeLessThan(3000)
+})
 
 test('a start beside a paused seed names the address that does not answer', async () => {
   await using cluster = await simCluster({ nodes: 1, options })

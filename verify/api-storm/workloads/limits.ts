@@ -79,7 +79,7 @@ function checkCount(
 function mayHold(world: World, killed: Run, key: string, firstHitMs: number): boolean {
   const sinceMs = firstHitMs - ACTIVE_MS
   if (killed.startMs > sinceMs || !isConnected(world, sinceMs, killed.endMs)) return true
-  const order = world.callers[0]?.node.owners(`storm:${key}`, world.runs.length) ?? []
+  const order = world.readers[0]?.node.owners(`storm:${key}`, world.runs.length) ?? []
   const before = order.slice(0, Math.max(0, order.indexOf(killed.name)))
   return !world.runs.some(
     ({ name, role, startMs, stopMs }) =>

@@ -26,7 +26,7 @@ export const owners: MakeWorkload = (world) => {
     Math.max(changedMsByRun.get(run) ?? 0, run.pausedUntilMs) + waitMs <= world.nowMs
 
   function checkAgreement(run: Run): void {
-    const steady = world.active.filter(isSteady)
+    const steady = world.readers.filter(isSteady)
     // A member that leaves gives its keys away before the tables show it.
     if (!steady.includes(run) || stopsIn(world, world.nowMs, world.nowMs).length > 0) return
     const living = livingOf(run)
@@ -53,7 +53,7 @@ export const owners: MakeWorkload = (world) => {
       }
       for (const key of KEYS) {
         const id = `${run.id} ${key}`
-        reported.set(id, run.node.owner(key))
+        reported.set(id, run.startMs < 0 ? run.node.owner(key) : run.name)
         run.node.onOwner(key, ({ owner, previous }) => {
           if (previous !== reported.get(id) || owner === previous)
             report('order', run, `sees ${key} move from ${previous} to ${owner}`)

@@ -3,7 +3,7 @@
 
 import type { PresentUser, Tracked } from 'hearsay'
 import { pick } from '../plan.ts'
-import { type MakeWorkload, NEVER, type Rule, type Run, type World } from '../world.ts'
+import { isReady, type MakeWorkload, NEVER, type Rule, type Run, type World } from '../world.ts'
 import { silenceKnownMs } from './detection.ts'
 
 const ROOMS = ['a', 'b']
@@ -96,7 +96,7 @@ async function checkEnd(world: World, reader: Run, name: string): Promise<void> 
   const { nowMs: failedMs } = world
   await world.sleep(reader, VISIBLE_MS + world.slackMs)
   const hasRun = world.runs.some((run) => run.name === name && run.endMs > failedMs)
-  if (hasRun || reader.stopMs < NEVER || reader.pausedUntilMs > failedMs) return
+  if (hasRun || !isReady(reader) || reader.stopMs < NEVER || reader.pausedUntilMs > failedMs) return
   world.judge('presence ends in time')
   const users = ROOMS.flatMap((room) => reader.node.presence(room).list())
   if (users.some(({ connections }) => connections.some(({ member }) => member === name)))

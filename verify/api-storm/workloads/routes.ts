@@ -8,6 +8,7 @@ import {
   areWorkers,
   type Call,
   causeOf,
+  isReady,
   type MakeWorkload,
   NEVER,
   type Run,
@@ -100,7 +101,7 @@ export const routes: MakeWorkload = (world, random) => {
       rounds.push({
         timeoutMs,
         calls: Array.from({ length: target.key ? 1 : 4 }, ask),
-        owners: target.key ? node.owners(target.key, world.runs.length) : undefined,
+        owners: target.key && isReady(run) ? node.owners(target.key, world.runs.length) : undefined,
         hasGhost: living.some((name) => world.runs.findLast((one) => one.name === name)?.isKilled),
       })
     },

@@ -1,8 +1,8 @@
-// Checks that ready means ready: a new process has the shared values and gets free keys, and its join
+// Checks that ready means ready: a new process gives no answer before its join. Then it has the shared values and gets free keys, and its join
 // stalls no other member. A start that fails names the member that does not answer.
 
 import { pick } from '../plan.ts'
-import { type Call, type MakeWorkload, NEVER, type Run, type World } from '../world.ts'
+import { type Call, causeOf, type MakeWorkload, NEVER, type Run, type World } from '../world.ts'
 import { firstGrantMs, isCalm } from './conditions.ts'
 import { hasCouncil } from './council.ts'
 
@@ -60,17 +60,18 @@ export const starts: MakeWorkload = (world, random) => {
     start(run) {
       if (world.runs.length === 1) fill(run, storeKeys)
       const isFirst = run.startMs < 0
-      const keepers = world.active.filter(
+      const keepers = world.readers.filter(
         (one) => !isFirst && one.role === 'service' && keysAt(one) === storeKeys,
       )
       if (isFirst && writes !== undefined) void keepWriting(run, writes)
       const written = writes === undefined ? [] : writesAtAll(keepers)
       const call = world.call(run, 'state.ready', async () => {
-        await run.node.state.ready({ required: true })
+        await run.node.state.ready()
         if (written.length > 0) checkWrites(world, run, written)
         return keysAt(run)
       })
       all.push({ call, keepers })
+      if (keepers.length > 0) void checkFirstRead(world, { run, keepers }, storeKeys)
       const [oldest] = keepers
       if (oldest === undefined) return
       takeWhenReady(run, pick(random, ['lock', 'once'] as const)).catch(() => {})
@@ -111,6 +112,33 @@ function checkWrites(world: World, run: Run, written: readonly Write[]): void {
     lacking.length === 0,
     text,
   )
+}
+
+/** Reads as early as the node allows, and at the latest when `createNode` would resolve. */
+async function checkFirstRead(
+  world: World,
+  { run, keepers }: Pick<Start, 'keepers'> & { readonly run: Run },
+  storeKeys: number,
+): Promise<void> {
+  let keys: number | undefined
+  const read = () => {
+    try {
+      keys ??= keysAt(run)
+    } catch (error) {
+      if (causeOf(error as Error) !== 'HEARSAY_NOT_READY') throw error
+    }
+  }
+  void run.node.ready().then(read, () => {})
+  for (let ms = 1; keys === undefined; ms = Math.min(2 * ms, 500)) {
+    read()
+    if (keys === undefined) await world.sleep(run, ms)
+  }
+  // A keeper that is only paused must be waited for. Other outages can hide it from new processes that find each other.
+  const isHidden = world.outagesIn(run.startMs, world.nowMs).some(({ kind }) => kind !== 'pause')
+  if (isHidden || !keepers.some(({ stopMs }) => stopMs > world.nowMs)) return
+  const cause = { what: `the start of ${run.id}`, atMs: run.startMs }
+  const text = `first reads ${keys} of ${storeKeys} values`
+  world.checkThat('no answer before the join', 'delivery', cause, keys === storeKeys, text)
 }
 
 function checkStart(world: World, { call, keepers }: Start, storeKeys: number): void {

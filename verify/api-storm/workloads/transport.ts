@@ -47,7 +47,7 @@ export const transport: MakeWorkload = (world, random) => {
     const value = textOf(world.calls.length, pick(random, [5, 5, 5, 1150, 5000]))
     const call = world.call(run, 'write', (id) => run.node.state.map('m').set(`${id}`, value))
     cluster.after(spreadMs, () => {
-      for (const other of world.active)
+      for (const other of world.readers)
         reads.push({ call, run: other, hasValue: other.node.state.map('m').has(`${call.id}`) })
     })
   }
@@ -55,7 +55,7 @@ export const transport: MakeWorkload = (world, random) => {
   function writeForAll(run: Run): void {
     const call: Call<unknown> = world.call(run, 'write for all', async (id) => {
       await run.node.state.map('m').set(`${id}`, id, { acks: 'all', timeoutMs: 2 * spreadMs })
-      const readers = world.active.filter((other) => !areWorkers(run, other))
+      const readers = world.readers.filter((other) => !areWorkers(run, other))
       const lacking = readers.filter(({ node }) => !node.state.map('m').has(`${id}`))
       writesForAll.push({ call, readers, lacking })
     })

@@ -76,7 +76,7 @@ export class NodeGroup {
   /** Starts nodes for a cluster of `size`, and does not wait for their joins. */
   async start(names: readonly string[], size: number, options: NodeOptions): Promise<void> {
     for (const name of names) {
-      const node = await this.#createNode({ ...options, name })
+      const node = await this.#createNode({ ...options, name, waitUntilReady: false })
       this.#nodeByName.set(name, node)
       node.on('user', ({ name: event, from, atMs }) => {
         this.#receiptsByEvent.get(event)?.set(name, { name, from, wallMs: atMs })

@@ -9,7 +9,7 @@ import type { StreamReader } from '../../wire/stream.ts'
 import type { StreamOutcome } from '../swim/probe.ts'
 
 /** Why a push/pull failed. */
-export type PushPullFailure = Pick<JoinFailure, 'reason' | 'detail'>
+export type PushPullFailure = Pick<JoinFailure, 'reason' | 'detail' | 'isBlocked'>
 /** The outcome of a push/pull: the table of the other side, or a failure. */
 export type PushPullOutcome = { readonly nodes: readonly NodeState[] } | PushPullFailure
 

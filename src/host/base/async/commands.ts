@@ -87,7 +87,6 @@ const WORD_BY_KIND: ReadonlyMap<Command['kind'], string> = new Map([
   ['state-set', 'set'],
   ['state-delete', 'delete'],
   ['state-put', 'write'],
-  ['state-wait', 'write'],
   ['state-sync', 'sync'],
 ])
 

@@ -168,7 +168,7 @@ export class Channels {
     // parameters, V8 would keep it in spite of this assignment.
     message = undefined
     try {
-      if (this.#gate.isIdle || to === this.#sender.selfName)
+      if (this.#gate.isOpen || to === this.#sender.selfName)
         await this.#sender.send(to, bytes, options)
       else
         await this.#gate.pass(sizeOf(bytes), options, (waiting) =>

@@ -13,6 +13,7 @@ import type { Reader } from '../../members/member-reads.ts'
 import type { NodeLimits } from '../../network/links/limits.ts'
 import { PAYLOAD_BYTES_MAX } from '../../network/links/parcel.ts'
 import { LARGE_EVENT, type LargeEvents } from '../large-events/large-events.ts'
+import type { JoinGate } from '../messages/join-gate.ts'
 import type { Hub } from './hub.ts'
 import { TRACE_EVENT, userEvent } from './node-events.ts'
 
@@ -25,6 +26,7 @@ export interface BroadcastingParts {
   readonly clock: Clock
   readonly large: LargeEvents
   readonly commands: Commands
+  readonly gate: JoinGate
   readonly hub: Hub
   readonly limits: NodeLimits
   readonly reader: Reader
@@ -64,8 +66,10 @@ export class Broadcasting implements Part {
     this.#open.enter()
     this.#calls++
     try {
-      const headStart = this.#parts.headStart()
-      return await (headStart === undefined ? this.#send(event) : this.#sendAfter(headStart, event))
+      return await this.#parts.gate.pass(event.payload.length, {}, () => {
+        const headStart = this.#parts.headStart()
+        return headStart === undefined ? this.#send(event) : this.#sendAfter(headStart, event)
+      })
     } finally {
       this.#calls--
       this.#open.leave()
@@ -75,10 +79,6 @@ export class Broadcasting implements Part {
   /** Ends the wait for subscriptions, so that the close of the node rejects no earlier call. */
   flush(): void {
     for (const send of this.#delayed) send()
-  }
-
-  get isBusy(): boolean {
-    return this.#calls > 0
   }
 
   /** Drives the hand-over of a leaving node on. Returns how many events still depend on this node. */

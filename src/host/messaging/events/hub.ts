@@ -150,6 +150,10 @@ export class Hub implements Part {
 
   #pass(event: NodeEvent): void {
     if (this.#isLogged) this.#memberLog.event(event)
+    this.emitUnlogged(event)
+  }
+
+  emitUnlogged(event: NodeEvent): void {
     for (const stream of this.#streams) stream.push(event)
     if (!this.#audienceByKind.has(event.kind)) return
     if (event.kind !== 'user') return this.#backlog.add(this.#fanoutOf(event.kind, event))

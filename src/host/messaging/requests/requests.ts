@@ -132,7 +132,7 @@ export class Requests {
     return this.#put(to, question, waiting, (error) => reasonOf(error) !== 'no-listener')
   }
 
-  /** Asks after the join. Counts the request in the metrics, unless it is one of the library. */
+  /** Asks after the join, and counts the request in the metrics. Neither holds for those of the library. */
   #put(
     to: string | RequestTarget,
     question: Question,
@@ -143,7 +143,7 @@ export class Requests {
     const { name, answerFormat } = question
     const end = name.startsWith(OWN_PREFIX) ? undefined : activity.requests.begin(name)
     const asking =
-      gate.isIdle || to === sender.selfName
+      gate.isOpen || end === undefined || to === sender.selfName
         ? this.#asker.ask(to, question, waiting)
         : gate.pass(bytesOf(question), waiting, (rest) => this.#asker.ask(to, question, rest))
     const answer = answerFormat ? decoded(asking, answerFormat) : asking
@@ -162,11 +162,11 @@ export class Requests {
 
   /** Sends a request of the library that wants no answer. It stays in order with the others. */
   readonly tell = (to: string, name: string, text: string): void => {
-    const { gate, sender } = this.#parts
+    const { sender } = this.#parts
     const payload = cutText(text)
     const message = encodeEnvelope({ kind: KIND.request, number: NO_ANSWER, name, payload })
     const send = async () => sender.passAhead(to, message, UNAWAITED_URGENT, 'member')
-    gate.pass(payload.length, {}, send).catch(() => {})
+    send().catch(() => {})
   }
 
   awaits(member: string): boolean {

@@ -120,7 +120,6 @@ export class Publisher {
       counts = activity.topics.of(opened.name, nowMs)
       counts.published++
       if (!gate.isOpen) return this.#sendAfterJoin(opened.name, message, options, counts)
-      gate.notePassed()
       this.#send(opened.name, message, nowMs, copy)
       return this.#endsBurst(message) ? this.#yield().then() : Promise.resolve()
     } catch (error) {

@@ -16,6 +16,7 @@ import type { Waiting } from '../../api/waiting-api.ts'
 import { checkWaiting, configError, isObject, show } from '../../base/arguments.ts'
 import { remaining, waitAtMost } from '../../base/async/waiting.ts'
 import { CallTable } from '../../base/call-table.ts'
+import { namedError } from '../../base/named-error.ts'
 import { checkNames } from '../../base/option-names.ts'
 import { nameText, payloadBytes } from '../../base/payload.ts'
 import { throwIfAborted } from '../../base/signals.ts'
@@ -261,8 +262,7 @@ export class Topics {
     checkNames('subscribers', options)
     const { channels, clock, gate, selfName } = this.#parts
     const rest = remaining(clock, { ...options, timeoutMs: options.timeoutMs ?? ANSWER_WITHIN_MS })
-    if (!gate.isOpen) await waitAtMost(clock, rest(), gate.opened)
-    gate.notePassed()
+    if (!gate.isOpen) await this.#awaitJoin(topic, rest())
     const peers = this.peers.living()
     const answers = await Promise.all(peers.map((peer) => this.#subscribes(peer, topic, rest)))
     throwIfAborted(options.signal)
@@ -272,6 +272,14 @@ export class Topics {
         answers[at] || (WITH_SILENT in options && this.#isSilentSubscriber(peer, topic)),
     )
     return [...own, ...found.map(({ name }) => name)].sort()
+  }
+
+  async #awaitJoin(topic: string, waiting: Waiting): Promise<void> {
+    try {
+      await this.#parts.gate.pass(0, waiting, async () => {})
+    } catch (error) {
+      throw namedError(error, 'subscribers', topic, waiting)
+    }
   }
 
   /** A list that has arrived during the wait for others decides. A filter that stands for all topics is no evidence. */

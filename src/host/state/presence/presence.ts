@@ -15,6 +15,7 @@ import type { Clock } from '../../base/clock.ts'
 import { codecs } from '../../base/codecs.ts'
 import { warnOnce } from '../../base/warning-limit.ts'
 import type { Hub } from '../../messaging/events/hub.ts'
+import type { JoinGate } from '../../messaging/messages/join-gate.ts'
 import type { Faults } from '../../reports/faults/faults.ts'
 import type { StateOfNode } from '../node-state.ts'
 import { encodeLine } from './line.ts'
@@ -30,6 +31,7 @@ interface PresenceParts {
   readonly clock: Clock
   readonly logger: Logger
   readonly faults: Faults
+  readonly gate: JoinGate
   readonly hub: Hub
   readonly state: StateOfNode
   readonly selfName: string
@@ -67,7 +69,8 @@ class Rooms {
     this.#writer = new PageWriter({ clock, logger, map: this.#map })
     this.#listeners = new RoomListeners(new Listeners({ clock, onError, bindContext }))
     hub.on('resync', () => this.#readAll())
-    this.#readAll()
+    if (parts.gate.isOpen) this.#readAll()
+    else void parts.gate.opened.then(() => this.#readAll())
     this.#follow().catch(onError)
   }
 
@@ -98,6 +101,7 @@ class Rooms {
 
   /** The roster, after the listeners have received what it shows. */
   #notified(): Roster {
+    this.#parts.gate.checkRead('presence')
     this.#listeners.notify()
     return this.#roster
   }
@@ -144,6 +148,7 @@ class Rooms {
   }
 
   #readAll(): void {
+    if (!this.#parts.gate.mayRead) return
     const entries = new Map(this.#map.entries().map((entry) => [entry.key, entry]))
     const keys = new Set([...entries.keys(), ...this.#roster.pageKeys()])
     for (const key of keys) this.#read(key, entries.get(key))

@@ -29,18 +29,12 @@ test.each([1, 2, 3, 4, 5, 6, 7, 8])(
 )
 
 describe('a call of a node that cannot join', () => {
-  test('goes on after five seconds, with a warning', async () => {
+  test('rejects after ten seconds, with the cause', async () => {
     await using cluster = await simCluster({ nodes: 1 })
     cluster.partition(['n1'])
-    const logger = spyLogger()
-    const publishing = cluster.start('n2', { logger }).topic('x').publish('')
-    expect(await cluster.complete(publishing, { withinMs: 5001 })).toEqual({
-      taken: [],
-      failed: [],
-    })
-    expect(logger.warn).toHaveBeenCalledWith(
-      expect.objectContaining({ calls: 1 }),
-      expect.stringContaining('not ready after 5000 ms'),
+    const publishing = cluster.start('n2').topic('x').publish('')
+    await expect(cluster.complete(publishing, { withinMs: 10_001 })).rejects.toThrow(
+      /^publish x: joining the cluster: not within 10000 ms.*10\.0\.0\.1/,
     )
   })
 

@@ -1,4 +1,4 @@
-// `subscribe` resolves after five seconds without a join. The tree brings no message from before the join,
+// A node that starts alone subscribes before its join. The tree brings no message from before the join,
 // so each one that is published in between needs a gap.
 
 import { expect, test } from 'vitest'
@@ -15,7 +15,7 @@ async function withNewcomers(nodes: number, names = ['late'], seed = 1) {
   const publish = (text: string) =>
     cluster.complete(cluster.node('n1').topic('a', { receipts: false }).publish(text))
   const isolate = async () => {
-    for (const name of names) cluster.start(name)
+    for (const name of names) cluster.start(name, { ...options, aloneAfterMs: 1000 })
     cluster.partition(names)
     return await cluster.listen('late', 'a', 'b')
   }

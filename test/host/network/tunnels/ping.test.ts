@@ -10,6 +10,8 @@ async function overTcp(delayMs: number, turnMs = 0) {
   const options = () => ({ tcpOnly: true, logger: false as const })
   const cluster = await simCluster({ nodes: NODES, delayMs, options })
   onTestFinished(() => cluster.close())
+  // The tunnels of the start close.
+  await cluster.run(120_000)
   if (turnMs > 0) for (const name of cluster.names) cluster.busy(name, turnMs)
   const node = cluster.node('n1')
   // Gossip has not connected this node to all members yet.

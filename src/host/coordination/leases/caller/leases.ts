@@ -20,6 +20,7 @@ import {
 import { type Budget, COST_BYTES } from '../../../base/budget.ts'
 import { throwIfAborted } from '../../../base/signals.ts'
 import type { EarlierWrites } from '../../../messaging/messages/earlier-writes.ts'
+import { JOIN_MS } from '../../../messaging/messages/join-gate.ts'
 import { type NodeLimits, tableBudget, whyFull } from '../../../network/links/limits.ts'
 import type { Faults } from '../../../reports/faults/faults.ts'
 import type { Council } from '../../council/council.ts'
@@ -54,8 +55,6 @@ import type { Run } from './run.ts'
 import { Stalls } from './stalls.ts'
 import { VoteQueue } from './vote-queue.ts'
 
-/** How long `once` and `claim` wait by default until this node has joined. */
-export const JOIN_MS = 10_000
 /** Locks rely on a check of the join for this time, since it costs an iteration of the event loop. */
 const READY_MS = 100
 /** How long a vote may stay undecided by default. */
