@@ -21,7 +21,7 @@ export interface MqEmitterOptions {
 
 /**
  * Returns an emitter whose messages also reach the emitters of all other members, in the order in which each member sent
- * them. One emitter of each name belongs to a node. `state` emits `error` for an invalid message without a callback.
+ * them. One emitter of each name belongs to a node. `state` emits `error` for a refused message without a callback.
  * @example
  * await app.register(mercurius, { schema, subscription: { emitter: mqEmitter(node) } })
  */

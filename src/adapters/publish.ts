@@ -10,25 +10,10 @@ import { warn } from './warn.ts'
 export type AdapterTopic = Topic<Payload, Payload, void>
 export const NO_RECEIPTS = { receipts: false } as const
 
-/** Throws at once if the message is too large. The promise never rejects. */
+/** Throws at once if the message is too large. Rejects if the queue is full, or the node has closed. */
 export function publish(topic: AdapterTopic, bytes: Uint8Array): Promise<void> {
   checkSize(bytes)
-  return topic.publish(bytes).catch(warnOfLoss)
-}
-
-/** The same for a question. Resolves with the members that took it. */
-export function publishWithReceipts(topic: Topic, bytes: Uint8Array): Promise<readonly string[]> {
-  checkSize(bytes)
-  return topic.publish(bytes).then(
-    ({ taken, failed }) => {
-      for (const { error } of failed) warnOfLoss(error)
-      return taken
-    },
-    (error) => {
-      warnOfLoss(error)
-      return []
-    },
-  )
+  return topic.publish(bytes)
 }
 
 /** Throws `HEARSAY_TOO_LARGE` if no member would take the message. */
@@ -38,7 +23,7 @@ export function checkSize({ length }: Uint8Array): void {
   throw new HearsayError('HEARSAY_TOO_LARGE', `${text}; send a reference to it instead`)
 }
 
-/** Warns of a full queue or a closed node. The node itself reports members that are unreachable. */
+/** Warns of a full queue or a closed node, for a caller that has no promise. The node itself reports members that are unreachable. */
 export function warnOfLoss(error: unknown): void {
   if (error instanceof HearsayError && error.code === 'HEARSAY_NOT_TAKEN') return
   warn('an adapter dropped a message', error)

@@ -3,6 +3,7 @@
 import { MESSAGE_NAME_BYTES_MAX } from '../core/base/limits.ts'
 import type { Node } from '../host/api/node-api.ts'
 import { ofNode } from '../host/base/copies.ts'
+import { configError, show } from '../host/base/texts.ts'
 import { type AdapterTopic, NO_RECEIPTS } from './publish.ts'
 import { shortName } from './short-name.ts'
 import { unpackValue } from './values.ts'
@@ -10,26 +11,33 @@ import { warn } from './warn.ts'
 
 type Receive = (value: unknown, from: string) => void
 
+interface RelayOptions {
+  /** The node's meta names the topic even in a large cluster, so that questions wait for it. */
+  readonly receipts?: boolean
+  /** Only the same owner may open a name again. Socket.IO replaces the adapter of a namespace without closing it. */
+  readonly owner?: object
+}
+
 export class Relay {
   readonly topic: AdapterTopic
   /** Resolves once messages will arrive, with the function that ends the subscription. */
   readonly subscribed: Promise<() => void>
-  readonly #names: Set<string>
+  readonly #ownerByName: Map<string, object>
   #isOpen = true
 
-  /** With `receipts`, the node's meta names the topic even in a large cluster, so that questions wait for it. */
-  constructor(node: Node, name: string, receive: Receive, { receipts = false } = {}) {
+  constructor(
+    node: Node,
+    name: string,
+    receive: Receive,
+    { receipts = false, owner = {} }: RelayOptions = {},
+  ) {
     this.topic = node.topic(shortName(name, MESSAGE_NAME_BYTES_MAX), NO_RECEIPTS)
-    this.#names = ofNode(node, 'topics of adapters', () => new Set())
-    if (this.#names.has(this.topic.name)) {
-      const advice = 'give each its own node, or its own `key` or `name`'
-      warn(
-        'two adapters on one node do not reach each other',
-        `${this.topic.name}; ${advice}`,
-        name,
+    this.#ownerByName = ofNode(node, 'owners of the topics of adapters', () => new Map())
+    if ((this.#ownerByName.get(this.topic.name) ?? owner) !== owner)
+      throw configError(
+        `two adapters on one node would not reach each other (${show(name)}); close the first, or give each its own node, key or name`,
       )
-    }
-    this.#names.add(this.topic.name)
+    this.#ownerByName.set(this.topic.name, owner)
     this.subscribed = (receipts ? node.topic(this.topic.name) : this.topic)
       .subscribe(({ from, payload }) =>
         this.#isOpen && from !== node.name ? receive(unpackValue(payload), from) : undefined,
@@ -43,7 +51,7 @@ export class Relay {
   close(): void {
     if (!this.#isOpen) return
     this.#isOpen = false
-    this.#names.delete(this.topic.name)
+    this.#ownerByName.delete(this.topic.name)
     void this.subscribed.then((stop) => stop())
   }
 }

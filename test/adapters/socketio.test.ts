@@ -20,7 +20,7 @@ interface Fetched {
 
 const isOver = { timeout: 20_000, interval: 20 }
 
-test('three servers reach all clients, and no answer waits for one that is killed or frozen', async () => {
+test('three servers reach all clients, no answer waits for one that is killed, and none leaves out a frozen one', async () => {
   await using servers = await Servers.start('socketio')
   const [one, other, last] = servers.all
   const clients = servers.all.map(({ url }) => io(url, { transports: ['websocket'] }))
@@ -46,8 +46,7 @@ test('three servers reach all clients, and no answer waits for one that is kille
     expect(await fastestMs()).toBeLessThan(limitMs)
 
     other.freeze()
-    expect((await fetched()).sockets).toBe(1)
-    expect(await fastestMs()).toBeLessThan(limitMs)
+    await expect(fetched()).rejects.toThrow('timeout reached')
 
     other.thaw()
     await vi.waitFor(async () => expect((await fetched()).sockets).toBe(2), isOver)

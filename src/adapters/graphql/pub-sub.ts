@@ -10,7 +10,7 @@ import { caught } from '../../host/base/async/listeners.ts'
 import { checkNames } from '../../host/base/option-names.ts'
 import { checkNode, configError, show } from '../../host/base/texts.ts'
 import { isError } from '../../host/base/thrown.ts'
-import { type AdapterTopic, checkSize, NO_RECEIPTS, publish } from '../publish.ts'
+import { type AdapterTopic, checkSize, NO_RECEIPTS } from '../publish.ts'
 import { shortName } from '../short-name.ts'
 import { reportError, warn } from '../warn.ts'
 import type { GraphqlMethods, GraphqlOptions } from './api.ts'
@@ -64,8 +64,7 @@ export class HearsayPubSub extends PubSubEngine implements GraphqlMethods {
     const event = encodeEvent(payload, this.#options)
     const named = withName(String(name), event)
     checkSize(named)
-    void publish(this.#topic(name), event)
-    void publish(this.#allEvents, named)
+    await Promise.all([this.#topic(name).publish(event), this.#allEvents.publish(named)])
   }
 
   override async subscribe<T>(

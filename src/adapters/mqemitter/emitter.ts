@@ -56,22 +56,26 @@ export class HearsayEmitter extends MQEmitter {
     return super.removeAllListeners(topic, done)
   }
 
-  /** Calls `done` after the listeners of this process. It does not wait for other members. */
+  /** Calls `done` after the listeners of this process, with an error if the node has not taken the message. */
   override emit(message: Message, done?: (error?: Error) => void): this {
+    const fail = done ?? this.#failUnawaited
+    let sent: Promise<Error | undefined>
     try {
       if (this.closed) throw new Error('mqemitter is closed')
       this.#checkTopic(message)
-      void publish(this.#relay.topic, packValue(message, KEPT))
+      sent = publish(this.#relay.topic, packValue(message, KEPT)).then(
+        () => undefined,
+        (error) => error,
+      )
     } catch (error) {
-      if (done) done(error as Error)
-      else if (this.state.listenerCount('error') > 0) this.state.emit('error', error)
-      else warn('mqEmitter dropped a message', error)
+      fail(error as Error)
       return this
     }
+    const end = () => void sent.then((error) => (error === undefined ? done?.() : fail(error)))
     const { isEmitting } = this.#listeners
     this.#listeners.isEmitting = true
     try {
-      super.emit(message, done)
+      super.emit(message, end)
     } finally {
       this.#listeners.isEmitting = isEmitting
     }
@@ -82,6 +86,11 @@ export class HearsayEmitter extends MQEmitter {
     this.#relay.close()
     super.close(done)
     return this
+  }
+
+  readonly #failUnawaited = (error: Error): void => {
+    if (this.state.listenerCount('error') > 0) this.state.emit('error', error)
+    else warn('mqEmitter dropped a message', error)
   }
 
   #whenSubscribed(call: () => void): void {

@@ -17,15 +17,15 @@ export class HearsayAdapter extends adapters.Adapter {
   constructor(namespace: unknown, settings: Settings) {
     super(namespace)
     this.uid = settings.node.name
-    const { name, server } = this.nsp
-    this.#others = new OtherServers(settings, name, (...words) => this.#receive(...words))
+    const { server } = this.nsp
+    this.#others = new OtherServers(settings, this.nsp, (...words) => this.#receive(...words))
     if (server.opts?.connectionStateRecovery) {
       this.#sessions = new adapters.SessionAwareAdapter(namespace)
     }
   }
 
   override async serverCount(): Promise<number> {
-    return 1 + (await this.#others.names()).length
+    return 1 + (await this.#others.count())
   }
 
   override broadcast(packet: unknown, options: BroadcastOptions): void {
@@ -41,7 +41,7 @@ export class HearsayAdapter extends adapters.Adapter {
   ): void {
     if (options.flags?.local) {
       // Socket.IO waits for a count from every server, also after a local broadcast.
-      void this.#others.names().then(({ length }) => report(onCount, length, 0))
+      void this.#others.count().then((servers) => report(onCount, servers, 0))
     } else {
       this.#askClients({ packet, opts: selectionOf(options) }, onCount, onAck)
     }

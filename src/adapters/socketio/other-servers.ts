@@ -6,7 +6,8 @@ import type { Channel, Message, Topic } from '../../host/api/messages-api.ts'
 import type { Node } from '../../host/api/node-api.ts'
 import { namedMessageOf } from '../../host/base/thrown.ts'
 import { WITH_SILENT } from '../../host/messaging/topics/topic-hints.ts'
-import { checkSize, publish, publishWithReceipts, warnOfLoss } from '../publish.ts'
+import { reasonOf } from '../../host/network/links/errors.ts'
+import { checkSize, publish, warnOfLoss } from '../publish.ts'
 import { Relay } from '../relay.ts'
 import { unpackValue } from '../values.ts'
 import { warn } from '../warn.ts'
@@ -16,8 +17,8 @@ import { Suspects } from './suspects.ts'
 
 /** A member that has not said in this time whether it runs this namespace is judged by its meta. */
 const SERVERS = { timeoutMs: 1000, [WITH_SILENT]: true }
-/** A server that is still blocked after this time is about to fail. A question goes on without it, as it would then. */
-const HUNG_MS = 5000
+/** Why a member that did not take a question owes no answer, unless it is blocked. */
+const ENDED: readonly unknown[] = ['gone', 'restarted', 'no-listener', 'HEARSAY_NO_SUCH_MEMBER']
 
 export interface Settings {
   readonly node: Node
@@ -47,7 +48,7 @@ export class OtherServers {
 
   constructor(
     settings: Settings,
-    nsp: string,
+    { name: nsp, server }: { readonly name: string; readonly server: object },
     receive: (message: ServerMessage, reply: Reply) => void,
   ) {
     const { node, key } = settings
@@ -59,7 +60,7 @@ export class OtherServers {
       const { requestId } = message.data
       return receive(message, (type, data) => this.#reply(from, type, { requestId, ...data }))
     }
-    this.#relay = new Relay(node, `${key} ${nsp}`, onMessage, { receipts: true })
+    this.#relay = new Relay(node, `${key} ${nsp}`, onMessage, { receipts: true, owner: server })
     this.#asking = node.topic(this.#relay.topic.name)
     this.#answers = node.channel(this.#relay.topic.name)
     this.#stops = [
@@ -71,47 +72,54 @@ export class OtherServers {
     ]
   }
 
-  /** The living members that run this namespace. Never rejects, since Socket.IO would not catch it. */
+  /** The members that run this namespace. */
   async names(): Promise<readonly string[]> {
-    const { node } = this.#settings
-    try {
-      const names = await this.#relay.topic.subscribers(SERVERS)
-      return names.filter((name) => name !== node.name && this.#suspects.mayAnswer(name))
-    } catch (error) {
-      warn('Socket.IO cannot ask the other servers', error)
-      return []
-    }
+    const { topic } = this.#relay
+    const names = await topic.subscribers(SERVERS)
+    const isOther = (name: string) =>
+      name !== this.#settings.node.name && this.#suspects.mayAnswer(name)
+    return [...names.filter(isOther), ...this.#suspects.failedWith(topic.name)]
+  }
+
+  /**
+   * Their number. Socket.IO would not catch a rejection. So if they cannot be asked, this counts one
+   * that never answers, and the call fails at its time limit.
+   */
+  count(): Promise<number> {
+    return this.names().then(
+      ({ length }) => length,
+      () => 1,
+    )
   }
 
   send(type: number, data: Data): void {
-    void publish(this.#relay.topic, packMessage({ type, nsp: this.#nsp, data }))
+    publish(this.#relay.topic, packMessage({ type, nsp: this.#nsp, data })).catch(warnOfLoss)
   }
 
   /** Sends a message, and collects one answer from each server. */
   ask(type: number, data: Data, asking: Asking = {}): Promise<Outcome<Data>> {
     const { timeoutMs = this.#settings.timeoutMs, onClientAck } = asking
     const { refusal } = this.#questions
-    if (refusal !== undefined) {
-      warn('Socket.IO cannot ask the other servers', refusal.error)
-      return Promise.resolve(refusal)
-    }
+    if (refusal !== undefined) return Promise.resolve(refusal)
     const id = randomUUID()
     const question = packMessage({ type, nsp: this.#nsp, data: { requestId: id, ...data } })
-    const reached = publishWithReceipts(this.#asking, question)
+    checkSize(question)
+    const reached = this.#publishQuestion(question)
     if (onClientAck !== undefined) {
       this.#onClientAckById.set(id, onClientAck)
       setTimeout(() => this.#onClientAckById.delete(id), timeoutMs).unref()
     }
-    const givesUp = timeoutMs >= HUNG_MS ? this.#givesUp : undefined
-    return this.#questions
-      .add({ id, to: this.names(), reached, timeoutMs, givesUp })
-      .then(withFailure)
+    return this.#questions.add({ id, to: this.names(), reached, timeoutMs }).then(withFailure)
   }
 
-  readonly #givesUp = (name: string): boolean => {
-    const isBlocked = this.#suspects.isBlocked(name)
-    if (isBlocked) warnOfOmission(name)
-    return isBlocked
+  async #publishQuestion(question: Uint8Array): Promise<readonly string[]> {
+    const { taken, failed } = await this.#asking.publish(question)
+    const silent = failed.filter(({ error }) => !ENDED.includes(reasonOf(error)))
+    return [
+      ...taken,
+      ...silent.map(({ name }) => name),
+      ...this.#suspects.failedWith(this.#asking.name),
+    ]
   }
 
   close(): void {
@@ -144,7 +152,7 @@ export class OtherServers {
 
 function warnOfOmission(name: string): void {
   const detail = `${name} does not answer, so results lack its clients; run hearsay why ${name}`
-  warn('Socket.IO leaves out a member that may still run', detail)
+  warn('Socket.IO leaves out a worker that may still run', detail)
 }
 
 function withFailure(outcome: Outcome<Data>): Outcome<Data> {

@@ -1,5 +1,5 @@
-// Questions to several members that wait for their answers. A member that is gone, or that the
-// question did not reach, is not waited for.
+// Questions to several members that wait for their answers. A member that is gone, or that no longer
+// listens, is not waited for.
 
 /** They take about half of a heap of 256 MiB. */
 export const QUESTIONS_MAX = 25_000
@@ -8,18 +8,16 @@ interface Question {
   readonly id: string
   /** The members that should answer. Answers may come before this is known. */
   readonly to: Promise<readonly string[]>
-  /** The members that received the question. */
+  /** The members that received the question, or may still listen. If this or `to` rejects, the question fails. */
   readonly reached: Promise<readonly string[]>
   readonly timeoutMs: number
-  /** Whether a member that has not answered by then counts as gone. */
-  readonly givesUp?: ((name: string) => boolean) | undefined
 }
 
 export interface Outcome<T> {
   readonly answerByName: ReadonlyMap<string, T>
   /** How many members were asked, including those that are gone. */
   readonly asked: number
-  /** Says how many answers are missing. */
+  /** Says how many answers are missing, or why the question could not be sent. */
   readonly error: Error | null
 }
 
@@ -42,20 +40,17 @@ export class Questions<T> {
   }
 
   /** Resolves once all members have answered or are gone, or when the time is over. */
-  add({ id, to, reached, timeoutMs, givesUp }: Question): Promise<Outcome<T>> {
+  add({ id, to, reached, timeoutMs }: Question): Promise<Outcome<T>> {
     return new Promise((resolve) => {
-      const timer = setTimeout(() => {
-        for (const name of missingOf(open) ?? []) if (givesUp?.(name)) open.gone.add(name)
-        this.#end(id)
-      }, timeoutMs)
+      const timer = setTimeout(() => this.#end(id), timeoutMs)
       const open: Open<T> = { answerByName: new Map(), gone: new Set(), timer, resolve }
       this.#openById.set(id, open)
-      void to.then(async (names) => {
-        open.to = names
-        this.#endIfComplete(id)
-        const taken = new Set(await reached)
-        for (const name of names) if (!taken.has(name)) this.#lose(id, name)
-      })
+      Promise.all([to.then((names) => this.#expect(id, names)), reached]).then(
+        ([names, mayAnswer]) => {
+          for (const name of names) if (!mayAnswer.includes(name)) this.#lose(id, name)
+        },
+        (error) => this.#end(id, error),
+      )
     })
   }
 
@@ -76,6 +71,13 @@ export class Questions<T> {
     for (const id of this.#openById.keys()) this.#end(id)
   }
 
+  #expect(id: string, names: readonly string[]): readonly string[] {
+    const open = this.#openById.get(id)
+    if (open !== undefined) open.to = names
+    this.#endIfComplete(id)
+    return names
+  }
+
   #lose(id: string, name: string): void {
     this.#openById.get(id)?.gone.add(name)
     this.#endIfComplete(id)
@@ -86,7 +88,7 @@ export class Questions<T> {
     if (open !== undefined && missingOf(open)?.length === 0) this.#end(id)
   }
 
-  #end(id: string): void {
+  #end(id: string, failure?: Error): void {
     const open = this.#openById.get(id)
     if (open === undefined) return
     const { answerByName, resolve, timer, to = [] } = open
@@ -95,7 +97,11 @@ export class Questions<T> {
     const missing = missingOf(open)?.length
     const all = missing === undefined ? 'an unknown number' : answerByName.size + missing
     const text = `timeout reached: only ${answerByName.size} responses received out of ${all}`
-    resolve({ answerByName, asked: to.length, error: missing === 0 ? null : new Error(text) })
+    resolve({
+      answerByName,
+      asked: to.length,
+      error: failure ?? (missing === 0 ? null : new Error(text)),
+    })
   }
 }
 

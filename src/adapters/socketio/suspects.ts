@@ -1,16 +1,20 @@
 // Tells a blocked server from one that has crashed or lost its host. The cluster suspects both, but the
-// system of a blocked process still accepts connections. All namespaces of a node share these checks.
+// system of a blocked process still accepts connections. It keeps its clients even after the cluster has
+// declared it failed, until they give up. All namespaces of a node share these checks.
 
 import type { Node } from '../../host/api/node-api.ts'
 import { nextIteration, pause, waitAtMost } from '../../host/base/async/waiting.ts'
 import { ofNode } from '../../host/base/copies.ts'
 import type { TableHost } from '../../host/coordination/hand-over/table.ts'
 import { tablesOf } from '../../host/coordination/hand-over/tables.ts'
+import { filterOfTopics, namesTopic } from '../../host/messaging/topics/topic-hints.ts'
 
 /** Each check takes a place in the blocked server's queue of connections, so they are rare. */
 const CHECK_EVERY_MS = 1000
+/** By default, a client gives up a silent server after `pingInterval` plus `pingTimeout`. */
+const CLIENTS_STAY_MS = 45_000
 
-/** `mayRun`: its process was blocked until it failed, or it is a worker, which cannot be checked. */
+/** `mayRun`: it is a worker, which cannot be checked. */
 type OnGone = (name: string, mayRun: boolean) => void
 
 interface Row {
@@ -27,7 +31,10 @@ export class Suspects {
     this.#host = tablesOf(node).host
     node.on('member-suspect', ({ member }) => void this.#follow(member.name))
     node.on('member-leave', ({ member }) => this.#announce(member.name, false))
-    node.on('member-failed', ({ member: { name } }) => this.#announce(name, this.isBlocked(name)))
+    node.on(
+      'member-failed',
+      ({ member: { name } }) => this.isBlocked(name) || this.#announce(name, false),
+    )
     for (const { name } of node.members({ status: 'suspect' })) void this.#follow(name)
     void node.closed.then(() => this.#closed.abort())
   }
@@ -40,6 +47,15 @@ export class Suspects {
   mayAnswer(name: string): boolean {
     const status = this.#host.roster.view(name)?.status
     return status === 'suspect' ? this.#rowByName.get(name)?.state !== 'gone' : status === 'alive'
+  }
+
+  /** The blocked members that have failed, and whose meta names this topic. */
+  failedWith(topic: string): readonly string[] {
+    return [...this.#rowByName.keys()].filter((name) => {
+      const view = this.#host.roster.view(name)
+      if (view?.status !== 'dead' || !this.isBlocked(name)) return false
+      return namesTopic(filterOfTopics(view) ?? '', topic)
+    })
   }
 
   isBlocked(name: string): boolean {
@@ -58,21 +74,27 @@ export class Suspects {
     const { signal } = this.#closed
     const row: Row = { state: 'unknown' }
     const isLatest = () => this.#rowByName.get(name) === row
-    const isSuspect = () => isLatest() && !signal.aborted && roster.view(name)?.status === 'suspect'
+    const untilMs = clock.now() + CLIENTS_STAY_MS
+    const is = (status: string) =>
+      isLatest() && !signal.aborted && roster.view(name)?.status === status
+    const isSuspect = () => is('suspect')
+    const hasClients = () => is('dead') && row.state === 'blocked' && clock.now() < untilMs
     this.#rowByName.set(name, row)
-    while (isSuspect()) {
+    while (isSuspect() || hasClients()) {
       row.state = (await this.#accepts(name, row.state === 'blocked')) ? 'blocked' : 'gone'
       if (row.state === 'gone' && isSuspect()) this.#announce(name, roster.leaves.has(name))
       await pause(clock, CHECK_EVERY_MS, signal)
     }
+    if (is('dead')) this.#announce(name, false)
     if (isLatest()) this.#rowByName.delete(name)
   }
 
   /** The first check is short, since questions wait for it if the host is lost. */
   async #accepts(name: string, hasNoLimit: boolean): Promise<boolean> {
-    const { clock, paths } = this.#host
+    const { clock, paths, roster } = this.#host
+    const address = roster.leaves.has(name) ? undefined : roster.view(name)?.address
     let hasOpened = false
-    const checking = new Promise<boolean>((resolve) => paths.check(name, resolve)).then(
+    const checking = new Promise<boolean>((resolve) => paths.check(name, resolve, address)).then(
       (accepts) => (hasOpened = accepts),
     )
     await waitAtMost(clock, hasNoLimit ? {} : { timeoutMs: paths.lateAfterMs(name) }, checking)

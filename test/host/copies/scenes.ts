@@ -172,13 +172,12 @@ export const SCENES: Record<string, (stage: Stage) => Promise<void> | void> = {
   },
 
   async './socketio'({ one, other, seen, cluster, node, wait }) {
-    const [warnings, name] = [spyOnWarnings(), `/${newName()}`]
+    const name = `/${newName()}`
     socketIoOn(one, cluster.node('n2'), name)
     const adapter = socketIoOn(other, seen(node), name)
     await cluster.run(1000)
     expect(await wait(adapter.serverCount())).toBe(2)
-    socketIoOn(one, node, name)
-    expect(warnings).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('two adapters'))
+    expect(() => socketIoOn(one, node, name)).toThrow('two adapters')
   },
 
   './limits': (stage) =>
@@ -203,10 +202,9 @@ export const SCENES: Record<string, (stage: Stage) => Promise<void> | void> = {
   },
 
   './mqemitter'({ one, other, seen, node }) {
-    const [warnings, name] = [spyOnWarnings(), newName()]
+    const name = newName()
     one.mqemitter.mqEmitter(node, { name })
-    other.mqemitter.mqEmitter(seen(node), { name })
-    expect(warnings).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('two adapters'))
+    expect(() => other.mqemitter.mqEmitter(seen(node), { name })).toThrow('two adapters')
   },
 
   /** A build has no node, so this process gets no listeners for signals. */

@@ -191,9 +191,8 @@ export class Paths implements OwnLag {
   }
 
   /** Opens a stream and closes it at once. Beside a silent connection, that tells a broken path from a busy member. */
-  check(name: string, onEnd?: Dial['onEnd']): void {
-    const { addressOf, nextStream, transport } = this.#parts
-    const address = addressOf(name)
+  check(name: string, onEnd?: Dial['onEnd'], address = this.#parts.addressOf(name)): void {
+    const { nextStream, transport } = this.#parts
     if (address === undefined) return onEnd?.(false)
     const stream = nextStream()
     this.#follow(stream, name, this.#rowByName.has(name) ? 2 * LATE_MS : LATE_MS, true, onEnd)

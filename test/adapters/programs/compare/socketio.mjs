@@ -8,17 +8,7 @@ import { createAdapter } from '@socket.io/redis-adapter'
 import { socketIoAdapter } from 'hearsay/socketio'
 import adapters from 'socket.io-adapter'
 import { acknowledged, chatServer, connect, received, untilConnected } from '../chat.mjs'
-import {
-  CYCLE,
-  compare,
-  LONG,
-  nextWarning,
-  nodes,
-  outcome,
-  redis,
-  TOO_LARGE,
-  VALUES,
-} from './compare.mjs'
+import { CYCLE, compare, LONG, nodes, outcome, redis, TOO_LARGE, VALUES } from './compare.mjs'
 
 const ROOMS = ['a', 'b', 7, LONG]
 const PACKETS = [...VALUES, undefined, { deep: [Buffer.from('tea')] }, Uint8Array.of(1), 1n, CYCLE]
@@ -141,10 +131,9 @@ test('a client that returns receives what it missed', {
   assert.deepEqual([client.recovered, events.map(([text]) => text)], [true, ['missed']])
 })
 
-test('an option without effect is refused, and a second server on a node causes a warning', async (t) => {
+test('an option without effect is refused, and so is a second server on a node', async (t) => {
   const adapter = socketIoAdapter(nodes[0], { key: 'twice' })
   assert.throws(() => socketIoAdapter(nodes[0], { parser: {} }), /parser: unknown option/)
   await chatServer(t, { adapter })
-  const [warning] = await Promise.all([nextWarning(), chatServer(t, { adapter })])
-  assert.match(warning, /two adapters on one node/)
+  await assert.rejects(chatServer(t, { adapter }), /two adapters on one node/)
 })

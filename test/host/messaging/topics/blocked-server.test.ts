@@ -12,8 +12,10 @@ async function start() {
   const cluster = await simCluster({ nodes: 3 })
   const [first] = cluster.nodes.map(
     (node) =>
-      new OtherServers({ node, key: 'io', timeoutMs: 5000 }, '/', (_, reply) =>
-        reply(TYPE.sockets, {}),
+      new OtherServers(
+        { node, key: 'io', timeoutMs: 5000 },
+        { name: '/', server: {} },
+        (_, reply) => reply(TYPE.sockets, {}),
       ),
   )
   const ask = async (timeoutMs?: number) => {
@@ -48,16 +50,14 @@ test.each(['kill', 'crash'] as const)(
   },
 )
 
-test('a short limit ends with an error, and one of five seconds with a warning', async () => {
+test('a short limit ends with an error, and so does a long one', async () => {
   await using cluster = await start()
-  using warned = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
   cluster.freeze('n3', 60_000)
   const outcomes = Promise.all([cluster.ask(4000), cluster.ask(5000)])
   await cluster.run(4000)
   vi.advanceTimersByTime(5000)
   expect(await outcomes).toMatchObject([
     { result: expect.stringMatching(/^timeout/) },
-    { result: 1 },
+    { result: expect.stringMatching(/^timeout/) },
   ])
-  expect(warned).toHaveBeenCalledWith(expect.stringContaining('n3 does not answer'))
 })

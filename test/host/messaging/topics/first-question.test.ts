@@ -12,8 +12,10 @@ afterEach(() => void vi.useRealTimers())
 async function start(nodes = 4) {
   const cluster = await simCluster({ nodes })
   const serve = (name: string) =>
-    new OtherServers({ node: cluster.node(name), key: 'io', timeoutMs: 5000 }, '/', (_, reply) =>
-      reply(TYPE.sockets, {}),
+    new OtherServers(
+      { node: cluster.node(name), key: 'io', timeoutMs: 5000 },
+      { name: '/', server: {} },
+      (_, reply) => reply(TYPE.sockets, {}),
     )
   const first = serve('n1')
   for (const name of ['n2', 'n3']) serve(name)
