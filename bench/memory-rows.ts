@@ -82,7 +82,7 @@ export const ROWS: Readonly<Record<string, Row>> = {
   lastMessages: kept(50_000, (node) => (at) => node.topic(`room ${at}`).publish('')),
   keys: kept(300_000, (node) => (at) => node.claim(`job ${at}`, { ttlMs: 3_600_000 })),
   lines: kept(100_000, lines, { sample: 4000, restMs: 40_000 }),
-  counts: kept(100_000, (node) => {
+  counts: kept(200_000, (node) => {
     const store = expressStore(node, 'api')
     return (at) => store.increment(`client ${at}`)
   }),

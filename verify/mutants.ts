@@ -23,6 +23,7 @@ import { deploymentMutants } from './mutants/deployments-table.ts'
 import { historyMutants } from './mutants/histories-table.ts'
 import { type Caught, hunt } from './mutants/hunt.ts'
 import { jobMutants } from './mutants/jobs-table.ts'
+import { limitMutants } from './mutants/limits-table.ts'
 import type { Hunters, Mutant } from './mutants/mutant.ts'
 import { planFor } from './mutants/situation.ts'
 import { stateMutants } from './mutants/state-table.ts'
@@ -44,7 +45,14 @@ const only = flags.text('only', '').split(',').filter(Boolean)
 const isQuick = flags.has('quick')
 const ofCore = isState ? [...stateMutants, ...(isQuick ? [] : testedStateMutants)] : mutants
 const table = isApi
-  ? [...apiMutants, ...jobMutants, ...councilMutants, ...deploymentMutants, ...historyMutants]
+  ? [
+      ...apiMutants,
+      ...jobMutants,
+      ...councilMutants,
+      ...deploymentMutants,
+      ...historyMutants,
+      ...limitMutants,
+    ]
   : ofCore
 const isCalled = ({ name, by }: Mutant, given: string) => name === given || by === given
 const wanted = table.filter((one) => only.length === 0 || only.some((name) => isCalled(one, name)))

@@ -4,14 +4,13 @@
 import type { Node } from '../host/api/node-api.ts'
 import { ofNode } from '../host/base/copies.ts'
 import { checkNames } from '../host/base/option-names.ts'
-import { checkText } from '../host/base/texts.ts'
+import { checkText, configError } from '../host/base/texts.ts'
 import { type WhenLateOptions, wantsEstimates } from './limits/estimates.ts'
 import { type FastifyLimitOptions, FastifyLimitStore } from './limits/fastify-store.ts'
 import { NestThrottlerStorage } from './limits/nest-storage.ts'
 import { SharedCounts } from './limits/shared-counts.ts'
 import { WindowStore, type WindowStoreOptions } from './limits/window-store.ts'
 import { checkAppVersion } from './versions.ts'
-import { warn } from './warn.ts'
 
 export type { WhenLateOptions } from './limits/estimates.ts'
 export type { FastifyLimitOptions, FastifyLimitStore } from './limits/fastify-store.ts'
@@ -63,19 +62,18 @@ export function fastifyStore(
   return class extends FastifyLimitStore {
     constructor(options: FastifyLimitOptions) {
       super(counts, options, nameSpace, mayEstimate)
-      if ((nameSpace ?? options.nameSpace) === undefined) noteUnnamedStore(node)
+      if ((nameSpace ?? options.nameSpace) === undefined) refuseSecondUnnamed(node)
     }
   }
 }
 
 /** A second plugin may have another `nameSpace`, which its store cannot see. */
-function noteUnnamedStore(node: Node): void {
+function refuseSecondUnnamed(node: Node): void {
   const stores = ofNode(node, 'unnamed stores of Fastify', () => ({ count: 0 }))
-  if (stores.count++ > 0) {
-    const advice =
-      'the nameSpace of the plugin has no effect; use fastifyStore(node, { nameSpace })'
-    warn('two plugins of @fastify/rate-limit share their counts', advice)
-  }
+  if (stores.count++ === 0) return
+  throw configError(
+    'fastifyStore: two plugins of @fastify/rate-limit would share their counts, since a store cannot see the nameSpace of its plugin; write fastifyStore(node, { nameSpace }), with equal names to count together',
+  )
 }
 
 /**

@@ -31,6 +31,7 @@ import { checkNames, checkOptions } from './base/option-names.ts'
 import { payloadBytes } from './base/payload.ts'
 import { isInternal, isInternalUse, reservedError } from './base/reserved-names.ts'
 import { plainConfig } from './config-view.ts'
+import { COUNTS, type Counts } from './coordination/counts/counts.ts'
 import { TABLES, type Tables } from './coordination/hand-over/tables.ts'
 import { OPEN_RUNS, type OpenRuns } from './coordination/schedules/open-runs.ts'
 import { joinOnce } from './members/join-call.ts'
@@ -84,6 +85,7 @@ class Hearsay implements Node {
   readonly [HANDLE] = { node: this[ITSELF] }
   readonly [VALUES]: Values = new Map()
   readonly [TABLES]: Tables
+  readonly [COUNTS]: Counts
   readonly [OPEN_RUNS]: OpenRuns
   readonly [ACTIVITY]: Activity
   readonly [REPORT_ERROR]: (error: unknown, subject: string) => void
@@ -166,6 +168,7 @@ class Hearsay implements Node {
     this.holder = new CallTable(limits, 'holder').counted(holders.holder)
     this[REPORT_ERROR] = (error, subject) => hub.countError(error, subject)
     this[TABLES] = tables
+    this[COUNTS] = parts.coordination.counts
     this[OPEN_RUNS] = parts.coordination.openRuns
     this[ACTIVITY] = messenger.activity
     this.presence = parts.presence

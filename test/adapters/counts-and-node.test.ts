@@ -3,6 +3,7 @@
 import { expect, test, vi } from 'vitest'
 import { SharedCounts } from '../../src/adapters/limits/shared-counts.ts'
 import { expressStore } from '../../src/adapters/limits.ts'
+import { countsOf } from '../../src/host/coordination/counts/counts.ts'
 import { simCluster } from '../../src/testing/index.ts'
 
 const HIT = { key: 'client', how: 'add', hits: 1, windowMs: 60_000 } as const
@@ -27,21 +28,16 @@ test('a window of 0 ms ends, so that it blocks no client for ever', async () => 
   expect((await store.increment('client')).totalHits).toBe(1)
 })
 
-test.each(['leave', 'close'] as const)(
-  'hits after %s() count here, with one warning',
-  async (stop) => {
-    const logger = { debug() {}, info() {}, warn: vi.fn(), error() {} }
-    await using cluster = await simCluster({ nodes: 1, options: { logger } })
-    const counts = SharedCounts.of(cluster.node('n1'))
-    await cluster.complete(cluster.node('n1')[stop]())
-    await counts.apply(HIT)
-    expect((await counts.apply(HIT)).hits).toBe(2)
-    expect(logger.warn).toHaveBeenCalledExactlyOnceWith(
-      expect.anything(),
-      expect.stringContaining('has stopped'),
-    )
-  },
-)
+test.each([
+  ['leave', 'HEARSAY_LEFT'],
+  ['close', 'HEARSAY_CLOSED'],
+] as const)('hits after %s() reject with %s', async (stop, code) => {
+  await using cluster = await simCluster({ nodes: 1 })
+  const counts = SharedCounts.of(cluster.node('n1'))
+  await counts.apply(HIT)
+  await cluster.complete(cluster.node('n1')[stop]())
+  await expect(counts.apply(HIT)).rejects.toMatchObject({ code })
+})
 
 test.each([{ hits: { toString: 1 }, leftMs: 5 }, { hits: '7', leftMs: 5 }, { hits: 7 }, 7])(
   'a member counts by itself if the owner answers %j',
@@ -49,11 +45,7 @@ test.each([{ hits: { toString: 1 }, leftMs: 5 }, { hits: '7', leftMs: 5 }, { hit
     await using cluster = await simCluster({ nodes: 2 })
     const counts = SharedCounts.of(cluster.node('n1'))
     const owner = cluster.node('n2')
-    const onRequest = owner.onRequest.bind(owner)
-    const damaged = vi.fn(() => JSON.stringify([answer]))
-    vi.spyOn(owner, 'onRequest').mockImplementation((name, handler) =>
-      onRequest<unknown, unknown>(name, name === 'hearsay:limit-changes' ? damaged : handler),
-    )
+    const damaged = vi.spyOn(countsOf(owner).kept, 'apply').mockReturnValue(answer as never)
     SharedCounts.of(owner)
     await cluster.run(2000)
     const hits = [...'abcdefgh'].map((key) => counts.apply({ ...HIT, key }))

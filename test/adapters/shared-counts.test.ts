@@ -2,6 +2,7 @@
 
 import { expect, test, vi } from 'vitest'
 import { SharedCounts } from '../../src/adapters/limits/shared-counts.ts'
+import { tablesOf } from '../../src/host/coordination/hand-over/tables.ts'
 import { type SimCluster, simCluster } from '../../src/testing/index.ts'
 
 const HIT = { how: 'add', hits: 1, windowMs: 60_000 } as const
@@ -132,8 +133,8 @@ test('a full table warns once a minute, and hits that are no number are refused'
   await using cluster = await simCluster({ nodes: 1, options: { logger } })
   const [counts = expect.unreachable()] = countsOf(cluster)
   await cluster.run(100)
-  for (let i = 0; i < 103_000; i++) await counts.apply({ ...HIT, key: `client ${i}` })
-  expect(warnings).toMatchObject([[{ total: 1000 }, expect.stringContaining('forgets the oldest')]])
+  for (let i = 0; i < 203_000; i++) await counts.apply({ ...HIT, key: `client ${i}` })
+  expect(warnings).toMatchObject([[{ total: 2000 }, expect.stringContaining('forgets some')]])
   await expect(counts.apply({ ...HIT, key: 'k', hits: Number.NaN })).rejects.toThrow('got NaN hits')
 })
 
@@ -142,7 +143,7 @@ test('the hits of one turn share requests, and keep their order', async () => {
   const [counts = expect.unreachable()] = countsOf(cluster)
   await cluster.run(2000)
   const key = [...'abcdefgh'].find((one) => cluster.node('n1').owner(one) === 'n2') ?? ''
-  const request = vi.spyOn(cluster.node('n1'), 'request')
+  const request = vi.spyOn(tablesOf(cluster.node('n1')).host, 'request')
   const hits = Array.from({ length: 2500 }, () => counts.apply({ ...HIT, key }))
   const results = await cluster.complete(Promise.all(hits))
   expect(results.map((count) => count.hits)).toEqual(hits.map((_, i) => i + 1))

@@ -34,16 +34,15 @@ test.each([
   expect(warnings).toEqual([expect.stringContaining('only within each process: a:b;')])
 })
 
-test.each([
-  ['', 1],
-  ['{ nameSpace }', 0],
-])('two Fastify plugins with fastifyStore(node, %s) cause %i warnings', (options, count) => {
-  const warnings = warningsOf(`import { fastifyStore } from 'hearsay/limits'
+test('a second Fastify plugin is refused unless its store has a nameSpace', () => {
+  const register = (options: string) =>
+    warningsOf(`import { fastifyStore } from 'hearsay/limits'
     for (const nameSpace of ['a', 'b']) {
       const store = fastifyStore(node, ${options})
       await require('fastify')().register(require('@fastify/rate-limit'), { nameSpace, store })
     }`)
-  expect(warnings).toEqual(Array(count).fill(expect.stringContaining('{ nameSpace }')))
+  expect(register('{ nameSpace }')).toEqual([])
+  expect(() => register('')).toThrow('write fastifyStore(node, { nameSpace })')
 })
 
 test('an unsubscribe without an awaited id warns', () => {

@@ -9,6 +9,7 @@ import { councilMutants } from '../../verify/mutants/council-table.ts'
 import { deploymentMutants } from '../../verify/mutants/deployments-table.ts'
 import { historyMutants } from '../../verify/mutants/histories-table.ts'
 import { jobMutants } from '../../verify/mutants/jobs-table.ts'
+import { limitMutants } from '../../verify/mutants/limits-table.ts'
 import { stateMutants } from '../../verify/mutants/state-table.ts'
 import { testedStateMutants } from '../../verify/mutants/state-tests-table.ts'
 import { mutants } from '../../verify/mutants/table.ts'
@@ -21,6 +22,7 @@ const ofApi = [
   ...jobMutants,
   ...councilMutants,
   ...deploymentMutants,
+  ...limitMutants,
   ...historyMutants,
 ]
 const all = [...ofApi, ...mutants, ...stateMutants, ...testedStateMutants]

@@ -46,6 +46,8 @@ const CASES_MIN = {
   'singleton runs or says why': 30,
   'singleton moves in time': 15,
   'count loses no hit': 300,
+  'count outlasts a kill': 30,
+  'refused client stays refused': 300,
   'presence lists the connections': 140,
   'presence ends in time': 5,
   'ready process has the store': 35,

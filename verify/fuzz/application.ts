@@ -26,7 +26,6 @@ const RARE_REQUESTS = {
   'hearsay:payload': ID,
   'hearsay:holds': ID + ID,
   'hearsay:keep': ID,
-  'hearsay:await-table': 'hearsay:limit-rows',
   'hearsay:once-wait': { key: 'hearsay:lock lock' },
   'hearsay:once-turn': { key: 'hearsay:lock lock', isForAll: true },
   'hearsay:key-storage': '',
@@ -46,7 +45,6 @@ const RARE_REQUESTS = {
   'hearsay:subscribes': 'narrow',
   'hearsay:subscribed': '',
   'hearsay:topic-hints': 'gone',
-  'hearsay:limit-spent': { key: 'client', owner: 'gone', hits: 5, leftMs: 1000 },
   'hearsay limits': CHANGE,
   'hearsay limits moved': [CHANGE],
 }

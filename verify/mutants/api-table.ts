@@ -53,9 +53,9 @@ const rows: readonly Row[] = [
     situation: { workloads: ['slow-member'], nodes: 3, delayMs: 0.5, faults: [] },
     defect: 'counts from zero while an owner stalls',
     aim: 'delivery',
-    file: 'adapters/limits/known-counts.ts',
-    find: 'if (known === undefined) return count',
-    replace: 'return count',
+    file: 'host/coordination/counts/kept-counts.ts',
+    find: 'REPLICAS = 2',
+    replace: 'REPLICAS = 1',
   },
   {
     name: 'requests-keep-their-turn',

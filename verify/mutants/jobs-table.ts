@@ -17,9 +17,9 @@ const rows: readonly Mutant[] = [
     aim: 'duplicates',
     patches: [
       {
-        file: 'adapters/limits/shared-counts.ts',
-        find: 'if (hops === undefined) return',
-        replace: 'if (true) return',
+        file: 'host/coordination/counts/counts.ts',
+        find: 'if (silent !== undefined) {',
+        replace: 'return await this.apply(change)\nif (false) {',
       },
     ],
   },
@@ -126,8 +126,8 @@ const rows: readonly Mutant[] = [
     aim: 'duplicates',
     patches: [
       {
-        file: 'adapters/limits/count-table.ts',
-        find: 'mergeRow(row, other)',
+        file: 'host/coordination/counts/kept-counts.ts',
+        find: 'merged = mergeRow(row, other)',
         replace: 'row.hits += other.hits',
       },
     ],

@@ -6,9 +6,9 @@
 
 import { waitAtMost } from '../../host/base/async/waiting.ts'
 import { configError, show } from '../../host/base/texts.ts'
+import type { Change, Count } from '../../host/coordination/counts/count-table.ts'
+import type { KnownCounts } from '../../host/coordination/counts/known-counts.ts'
 import type { TableHost } from '../../host/coordination/hand-over/table.ts'
-import type { Change, Count } from './count-table.ts'
-import type { KnownCounts } from './known-counts.ts'
 
 /** The option that all stores of rate limits take. */
 export interface WhenLateOptions {

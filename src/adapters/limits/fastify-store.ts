@@ -1,7 +1,7 @@
 // The store of @fastify/rate-limit. Fastify creates one for all routes, and a child for each route
 // with limits of its own.
 
-import type { OverLimit } from './count-table.ts'
+import type { OverLimit } from '../../host/coordination/counts/count-table.ts'
 import { limitOf } from './estimates.ts'
 import type { SharedCounts } from './shared-counts.ts'
 

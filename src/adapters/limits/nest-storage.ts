@@ -60,11 +60,14 @@ export class NestThrottlerStorage {
     const ageMs = blockMs - (block?.leftMs ?? 0)
     const isLater = !isOver && ageMs >= 0 && ageMs < this.#clock.now() - startMs
     const isBlocked = block === undefined ? isOver : block.hits > 0 && !isLater
+    // Once the block has ended, the next hit is still over the limit until the window ends.
+    const isSpent = limit !== undefined && count.hits >= limit
+    const refusedMs = Math.max(block?.leftMs ?? 0, isSpent ? count.leftMs : 0)
     return {
       totalHits: count.hits,
       timeToExpire: Math.ceil(count.leftMs / 1000),
       isBlocked,
-      timeToBlockExpire: isBlocked ? Math.ceil((block ?? count).leftMs / 1000) : 0,
+      timeToBlockExpire: isBlocked ? Math.ceil(refusedMs / 1000) : 0,
     }
   }
 }

@@ -2,8 +2,8 @@
 
 import type { Node } from '../../host/api/node-api.ts'
 import { realClock } from '../../host/base/clock.ts'
+import type { Change } from '../../host/coordination/counts/count-table.ts'
 import { warn } from '../warn.ts'
-import type { Change } from './count-table.ts'
 import { type Limit, limitOf, type WhenLateOptions, wantsEstimates } from './estimates.ts'
 import { SharedCounts } from './shared-counts.ts'
 

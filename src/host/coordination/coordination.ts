@@ -16,6 +16,7 @@ import { Attendance, processIdOf } from './council/attendance.ts'
 import { Council, type CouncilParts } from './council/council.ts'
 import { reportOf } from './council/council-report.ts'
 import { Tokens } from './council/tokens.ts'
+import { Counts } from './counts/counts.ts'
 import { Roster } from './hand-over/roster.ts'
 import type { TableHost } from './hand-over/table.ts'
 import { Tables } from './hand-over/tables.ts'
@@ -59,6 +60,7 @@ export interface CoordinationParts
 export class Coordination implements Part {
   readonly ownership: Ownership
   readonly tables: Tables
+  readonly counts: Counts
   readonly once: Once
   readonly locks: Locks
   readonly holders: Holders
@@ -99,6 +101,7 @@ export class Coordination implements Part {
       processId: processIdOf(parts.runId, clock.seed()),
       roster: new Roster({ clock, machine, selfName, announce }),
     })
+    this.counts = new Counts(this.tables, parts.faults)
     const leases = makeLeases(this.tables.host, parts)
     paths.onChange((name) => leases.voter.memberChanged(name, false))
     activity.council = () => reportOf(leases.council, parts.allowsSplit)
@@ -255,6 +258,7 @@ export class Coordination implements Part {
     this.#lifeline?.cancel()
     this.#trustee.close()
     this.ownership.close()
+    this.counts.close(error)
     this.tables.close()
     this.leases.council.close()
     this.leases.voter.close()

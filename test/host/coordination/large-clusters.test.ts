@@ -8,7 +8,7 @@ import { tablesOf } from '../../../src/host/coordination/hand-over/tables.ts'
 import { parentsOf } from '../../../src/host/coordination/leases/lines/line-tree.ts'
 import type { Node } from '../../../src/index.ts'
 import type { SimCluster } from '../../../src/testing/index.ts'
-import { loggerTo, type Run, recordedJob, seatsOf, settled } from './rig.ts'
+import { type Run, recordedJob, seatsOf, settled } from './rig.ts'
 
 const KEYS = Array.from({ length: 40 }, (_, i) => `key ${i}`)
 const linksOf = ({ nodes }: SimCluster) =>
@@ -121,12 +121,10 @@ test('among many members, the few with a rate limit find each other', async () =
     expect(await hitAll(cluster, name)).toEqual([i + 1])
 })
 
-async function withWorkers(lines: string[] = []) {
+async function withWorkers() {
   const cluster = await settled({ nodes: 3 })
   const names = ['w1', 'w2', 'w3', 'w4']
-  const workers = names.map((name) =>
-    cluster.start(name, { outboundOnly: true, logger: loggerTo(lines) }),
-  )
+  const workers = names.map((name) => cluster.start(name, { outboundOnly: true }))
   cluster.blockInbound(names)
   await cluster.run(5000)
   return Object.assign(cluster, { workers })
@@ -161,12 +159,15 @@ test('workers make no majority of one voter in three', async () => {
   expect(await cluster.complete(Promise.all(claims))).toEqual(['HEARSAY_NO_QUORUM', true])
 })
 
-test('workers warn while they count alone, and count together once a member keeps their counts', async () => {
-  const lines: string[] = []
-  await using cluster = await withWorkers(lines)
-  await hitAll(cluster, 'w1')
-  expect(lines.join()).toContain('counts alone')
+test('workers count together beside members without a limiter, and reject when none answers', async () => {
+  await using cluster = await withWorkers()
+  expect([await hitAll(cluster, 'w1'), await hitAll(cluster, 'w2')]).toEqual([[1], [2]])
   SharedCounts.of(cluster.node('n1'))
   await cluster.run(100)
-  expect([await hitAll(cluster, 'w2'), await hitAll(cluster, 'w1')]).toEqual([[2], [3]])
+  expect([await hitAll(cluster, 'w2'), await hitAll(cluster, 'w1')]).toEqual([[3], [4]])
+  for (const name of ['n1', 'n2', 'n3']) cluster.crash(name)
+  for (const afterMs of [0, 60_000]) {
+    await cluster.run(afterMs)
+    await expect(hitAll(cluster, 'w1')).rejects.toMatchObject({ reason: 'unreachable' })
+  }
 })

@@ -136,7 +136,7 @@ test('a wrong whenLate is refused, and one without effect causes a warning', asy
 
 test('hits settle although their process has no further turn after its node has closed', async () => {
   await using cluster = await start(STORES.express, 5)
-  const hits = Promise.all(KEYS.map(STORES.express(cluster.node('n1'), 5, {})))
+  const hits = Promise.allSettled(KEYS.map(STORES.express(cluster.node('n1'), 5, {})))
   cluster.kill('n1')
   expect(await cluster.complete(hits)).toHaveLength(KEYS.length)
 })

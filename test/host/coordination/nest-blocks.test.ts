@@ -4,6 +4,17 @@ import { expect, test } from 'vitest'
 import { nestStorage } from '../../../src/adapters/limits.ts'
 import { settled } from './rig.ts'
 
+test('a client that waits as long as it is told passes, also after a block shorter than its window', async () => {
+  await using cluster = await settled({ nodes: 1 })
+  const storage = nestStorage(cluster.node('n1'))
+  const hit = () => storage.increment('client', 60_000, 1, 500, 'a')
+  await hit()
+  const { isBlocked, timeToBlockExpire } = await hit()
+  expect([isBlocked, timeToBlockExpire]).toEqual([true, 60])
+  await cluster.run(timeToBlockExpire * 1000)
+  expect((await hit()).isBlocked).toBe(false)
+})
+
 test('a block that a later hit has caused refuses no hit within the limit', async () => {
   await using cluster = await settled({ nodes: 3 })
   const [slow, quick] = cluster.nodes.map(nestStorage)

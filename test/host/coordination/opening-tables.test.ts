@@ -9,17 +9,21 @@ import { simCluster } from '../../../src/testing/index.ts'
 const hit = (node: Node, key: string) =>
   SharedCounts.of(node).apply({ key, how: 'add', hits: 1, windowMs: 600_000 })
 
-test('members that open their rate limits one after another cause no rumors', async () => {
+test('members that open their rate limits one after another cause one rumor each', async () => {
   await using cluster = await simCluster({ nodes: 18, seed: 1 })
   await cluster.run(5000)
-  const copies = () => cluster.node('n1').metrics().membership_copies_sent_total
-  const before = copies()
+  const incarnations = () =>
+    cluster
+      .node('n1')
+      .members()
+      .map(({ incarnation }) => incarnation)
+  const before = incarnations()
   for (const node of cluster.nodes) {
     void hit(node, node.name)
     await cluster.run(50)
   }
   await cluster.run(15_000)
-  expect(copies()).toBe(before)
+  expect(Math.max(...incarnations().map((now, at) => now - (before[at] ?? 0)))).toBe(1)
 })
 
 test('a member that restarts just after it lacked the table shares the counts later', async () => {
@@ -41,7 +45,7 @@ test('a member that restarts just after it lacked the table shares the counts la
 })
 
 test.each([0, 1500])(
-  'among many members, the first hit of a process that blocks for %d ms needs one exchange of status',
+  'among many members, the first hit of a process that blocks for %d ms needs one exchange of status, the change and its copy',
   async (blockMs) => {
     await using cluster = await simCluster({ nodes: 18, seed: 1 })
     for (const node of cluster.nodes) SharedCounts.of(node)
@@ -52,7 +56,9 @@ test.each([0, 1500])(
     await cluster.run(8000)
     expect((await count).hits).toBe(1)
     const names = asked.flatMap(({ mock }) => mock.calls.map(([, name]) => name))
-    expect(names).toEqual(['hearsay:limit-rows'])
+    const [rows, changes] = ['hearsay:limit-rows', 'hearsay:limit-changes']
+    // After its block, the process asks for the counts that others may have kept in its place.
+    expect(names.toSorted()).toEqual([changes, ...Array(blockMs > 0 ? 3 : 2).fill(rows)])
   },
 )
 

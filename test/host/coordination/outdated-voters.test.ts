@@ -87,12 +87,10 @@ test.each([4, 6])(
     const cluster = await settled({ nodes, options: () => ({ profile: 'wan' }) })
     const runs: Run[] = []
     for (const key of KEYS) {
-      void cluster
-        .node('n4')
-        .once(key, recordedJob(cluster, runs, 'n4', 240_000), {
-          ttlMs: 3_600_000,
-          leaseMs: 180_000,
-        })
+      void cluster.node('n4').once(key, recordedJob(cluster, runs, 'n4', 240_000), {
+        ttlMs: 3_600_000,
+        leaseMs: 180_000,
+      })
       await cluster.run(9900)
     }
     for (const name of cluster.names.slice(0, nodes / 2)) cluster.crash(name)

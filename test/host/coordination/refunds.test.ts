@@ -18,7 +18,7 @@ async function start(limit: unknown) {
     let counts: unknown[] = []
     for (let left = rounds; left > 0; left--)
       counts = await cluster.complete(Promise.all(keys.map((key) => stores[at]?.[how](key))))
-    await cluster.run(10)
+    await cluster.run(100)
     return [...new Set(counts.map((count) => Object(count).totalHits))]
   }
   return Object.assign(cluster, { call })

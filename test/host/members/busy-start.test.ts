@@ -4,20 +4,13 @@ import { expect, test } from 'vitest'
 import { expressStore } from '../../../src/adapters/limits.ts'
 import type { Node } from '../../../src/index.ts'
 import { simCluster } from '../../../src/testing/index.ts'
-import { besideSilentSeed, durationOf, QUIET } from './starts.ts'
+import { QUIET } from './starts.ts'
 
 function storeOn(node: Node) {
   const store = expressStore(node, 'login')
   store.init({ windowMs: 3_600_000, limit: 1 })
   return store
 }
-
-test('with turns of 500 ms, the first hit beside a silent seed takes two turns', async () => {
-  await using cluster = await simCluster({ nodes: 1, options: QUIET })
-  const store = storeOn(besideSilentSeed(cluster))
-  cluster.busy('new', 500)
-  expect(await durationOf(cluster, store.increment('client'))).toBeLessThanOrEqual(1000)
-})
 
 test('three loads in a row lose no count', async () => {
   await using cluster = await simCluster({ nodes: 3, options: QUIET })

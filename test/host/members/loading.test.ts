@@ -45,14 +45,13 @@ describe.each([3, 20])('a newcomer to %i members', (nodes) => {
   })
 })
 
-test('beside silent seeds, only the hits of the first half second wait', async () => {
+test('beside silent seeds, a hit rejects after ten seconds', async () => {
   await using cluster = await simCluster({ nodes: 1 })
   cluster.partition(['n1'])
   const tryAll = limitOn(cluster.start('new'))
   const startMs = cluster.nowMs
-  await cluster.complete(tryAll())
-  await cluster.complete(tryAll())
-  expect(cluster.nowMs - startMs).toBeCloseTo(500)
+  await expect(cluster.complete(tryAll())).rejects.toMatchObject({ code: 'HEARSAY_TIMEOUT' })
+  expect(cluster.nowMs - startMs).toBeCloseTo(10_000)
 })
 
 test.each(['before', 'after'])(
@@ -78,14 +77,16 @@ describe('a process with counts that leaves', () => {
     expect(cluster.nowMs - startMs).toBeLessThan(1000)
   }
 
-  test.each([3, 20])('warns if none of %i members has loaded its limiter', async (nodes) => {
+  test('warns if only workers stay', async () => {
     const logger = spyLogger()
-    await using cluster = await simCluster({ nodes, options: { logger } })
+    await using cluster = await simCluster({ nodes: 1, options: { logger } })
+    cluster.start('worker', { outboundOnly: true, logger: false })
+    await cluster.run(3000)
     await cluster.complete(limitOn(cluster.node('n1'))())
     await leave(cluster, 'n1')
     expect(logger.warn).toHaveBeenCalledExactlyOnceWith(
-      expect.objectContaining({ counts: CLIENTS.length, members: nodes - 1 }),
-      expect.stringContaining('create the limiters when each process starts'),
+      expect.objectContaining({ counts: CLIENTS.length, members: 1 }),
+      expect.stringContaining('keep one member running that accepts connections'),
     )
   })
 

@@ -15,9 +15,13 @@ const STEP_MS = 50
 /** No caller waits longer for rows. */
 const WAIT_MS_MAX = 10_000
 
+/** No further rows are expected from a member. Its status is undefined if it is gone. */
+type OnEnd = (name: string, status: Status | undefined) => void
+
 export class Arrivals {
   readonly #clock: Clock
   readonly #onProgress: () => void
+  readonly #onEnd: OnEnd
   /** How long rows have been expected. */
   readonly #wait: SteppedWait
   /** Runs while the news of the join spreads. */
@@ -30,8 +34,9 @@ export class Arrivals {
   #isClosed = false
   #newUntilMs = NEVER
 
-  constructor(clock: Clock, onProgress: () => void) {
+  constructor(clock: Clock, onProgress: () => void, onEnd: OnEnd) {
     this.#clock = clock
+    this.#onEnd = onEnd
     this.#onProgress = onProgress
     const steps = { stepMs: STEP_MS, onStep: () => this.#wakeCallers() }
     this.#wait = new SteppedWait(clock, steps)
@@ -80,13 +85,14 @@ export class Arrivals {
 
   /** Notes whether an expected member has further rows; undefined if it is gone. */
   noteProgress(name: string, status: Status | undefined): void {
-    if (!status?.isSending && !status?.isReceiving) return this.forget(name)
+    if (!status?.isSending && !status?.isReceiving) return this.forget(name, status)
     if (this.expects(name)) this.#isSourceByName.set(name, status.isSending === true)
     this.#changed()
   }
 
-  forget(name: string): void {
+  forget(name: string, status?: Status): void {
     this.#isSourceByName.delete(name)
+    this.#onEnd(name, status)
     this.#changed()
   }
 

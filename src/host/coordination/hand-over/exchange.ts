@@ -9,8 +9,8 @@ import type { Keeper } from './keepers.ts'
 import type { Placed } from './placement.ts'
 import type { Table, TableHost } from './table.ts'
 
-/** Asks a member to send its status once it has the table of this name. It answers whether it has it already. */
-export const AWAIT_REQUEST = 'hearsay:await-table'
+/** Asks a member of 0.10.0 to send its status once it has the table of this name. It answers whether it has it already. */
+const AWAIT_REQUEST = 'hearsay:await-table'
 
 /** The most rows that travel in one message, and that are looked at in one iteration of the event loop. */
 export const BATCH_ROWS = 2000
@@ -30,8 +30,6 @@ interface Transfer {
   readonly keys: readonly string[]
   readonly timeoutMs: Millis
   readonly ownStatus: object
-  /** The member has been asked before, and may lack the table. */
-  readonly lacksStatus?: boolean
 }
 
 /** A timeout that fires this much too late shows that this process was blocked, so the member may have answered in time. */
@@ -84,12 +82,12 @@ async function waitLongerIf(
 async function exchangeOnce(
   { request, roster }: TableHost,
   table: Table<Placed>,
-  { to, keys, timeoutMs, ownStatus, lacksStatus }: Transfer,
+  { to, keys, timeoutMs, ownStatus }: Transfer,
 ): Promise<Status | undefined> {
   const send = async (): Promise<Status> => {
     const rows = keys.flatMap((key) => {
       const row = table.get(key)
-      return row === undefined ? [] : [table.write(key, row)]
+      return row === undefined ? [] : [table.write(key, row, to)]
     })
     const { text } = await request(to, table.name, { rows, ...ownStatus }, { timeoutMs })
     return readStatus(JSON.parse(text))
@@ -98,7 +96,7 @@ async function exchangeOnce(
     const { text } = await request(to, AWAIT_REQUEST, table.name, { timeoutMs })
     return text === 'true' ? await send() : { keeper: { state: 'absent' } }
   }
-  for (const way of lacksStatus ? [sendWithoutTable] : [send, sendWithoutTable]) {
+  for (const way of [send, sendWithoutTable]) {
     try {
       return await way()
     } catch (error) {
@@ -113,22 +111,33 @@ export function readRequest(text: string) {
   const fields = fieldsOf(JSON.parse(text))
   const isReport = fields.isReport === true
   const rows = isReport ? [] : listOf(fields.rows, BATCH_ROWS)
-  return { status: readStatus(fields), isReport, awaitsReport: fields.awaitsReport === true, rows }
+  const [awaitsReport, isForStandby] = [fields.awaitsReport === true, fields.isForStandby === true]
+  return { status: readStatus(fields), isReport, awaitsReport, isForStandby, rows }
 }
 
-/** A leaf keeps no rows, so it shows as another process that is leaving. */
+/**
+ * A leaf keeps no rows, so it shows as another process that is leaving. So does a standby, which members
+ * of 0.10.0 then leave out of their placement too.
+ */
 export function writeStatus(
   id: string,
-  { isLeaf, isLeaving }: { readonly isLeaf: boolean; readonly isLeaving: boolean },
+  self: Readonly<Record<'isLeaf' | 'isLeaving' | 'isStandby', boolean>>,
   progress: Pick<Status, 'isSending' | 'isReceiving'>,
 ) {
-  return { processId: isLeaf ? `${id} leaf` : id, isLeaving: isLeaving || isLeaf, ...progress }
+  const { isLeaf, isLeaving, isStandby } = self
+  return {
+    processId: isLeaf ? `${id} leaf` : isStandby ? `${id} standby` : id,
+    isLeaving: isLeaving || isLeaf || isStandby,
+    isStandby: isStandby && !isLeaving && !isLeaf,
+    ...progress,
+  }
 }
 
 function readStatus(value: unknown): Status {
-  const { processId, isLeaving, isSending, isReceiving, willReport } = fieldsOf(value)
+  const { processId, isLeaving, isStandby, isSending, isReceiving, willReport } = fieldsOf(value)
+  const state = isStandby === true ? 'standby' : isLeaving === true ? 'leaving' : 'keeps'
   return {
-    keeper: { state: isLeaving === true ? 'leaving' : 'keeps', processId: textOf(processId) },
+    keeper: { state, processId: textOf(processId), isOutdated: isStandby === undefined },
     isSending: isSending === true,
     isReceiving: isReceiving === true,
     willReport: willReport === true,

@@ -10,6 +10,9 @@ const PURGE_AFTER_MS = 600_000
 /** A full table is searched for expired rows at most this often. */
 const PURGE_EVERY_MS = 1000
 const EVICTED_SHARE = 0.01
+const NO_TESTS = [] as const
+
+type Test<Row> = (row: Row) => boolean
 
 export class ExpiringRows<Row extends { readonly untilMs: Millis }> {
   readonly #rowsMax: number
@@ -72,14 +75,20 @@ export class ExpiringRows<Row extends { readonly untilMs: Millis }> {
     if (now >= this.#purgedMs + PURGE_EVERY_MS) this.#purge(now)
   }
 
-  /** Stores a row, if necessary instead of the oldest ones. Returns how many of those had not expired. */
-  setEvicting(key: string, row: Row, now: Millis): number {
+  /**
+   * Stores a row, if necessary instead of the oldest ones. Returns how many of those had not expired.
+   * The rows that match an earlier test of `first` go before all others.
+   */
+  setEvicting(key: string, row: Row, now: Millis, first: readonly Test<Row>[] = NO_TESTS): number {
     if (this.set(key, row, now)) return 0
     let lost = 0
-    for (const [oldest, { untilMs }] of this.#rowByKey) {
-      if (this.size <= this.#rowsMax * (1 - EVICTED_SHARE)) break
-      this.delete(oldest)
-      if (untilMs > now) lost++
+    for (const mayGo of [...first, () => true]) {
+      for (const [oldest, old] of this.#rowByKey) {
+        if (this.size <= this.#rowsMax * (1 - EVICTED_SHARE)) break
+        if (!mayGo(old)) continue
+        this.delete(oldest)
+        if (old.untilMs > now) lost++
+      }
     }
     this.#add(key, row)
     return lost

@@ -2,7 +2,8 @@
 //
 // - Membership: which members keep this table (membership.ts).
 // - Placement: which of those keepers own a row (placement.ts).
-// - Rebalancing: sending rows to new owners (rebalancer.ts), and waiting for the rows of others (arrivals.ts).
+// - Rebalancing: sending rows to new owners (rebalancer.ts) and changes to the other owners (copies.ts),
+//   and waiting for the rows of others (arrivals.ts).
 //
 // This file connects them, answers the messages of exchange.ts, and has the phases: unused, joining, open, closed.
 // Invariant: a node that leaves takes no rows and says so, so their sender keeps them. Otherwise two leaving
@@ -11,8 +12,9 @@
 import type { Millis } from '../../../core/index.ts'
 import type { Message } from '../../api/messages-api.ts'
 import { Arrivals } from './arrivals.ts'
+import { Copies } from './copies.ts'
 import { exchange, readRequest, type Status, writeStatus } from './exchange.ts'
-import { Keepers } from './keepers.ts'
+import { type Keeper, Keepers } from './keepers.ts'
 import { LeaveReports } from './leave-reports.ts'
 import { Membership } from './membership.ts'
 import type { Placed, Placement } from './placement.ts'
@@ -21,10 +23,13 @@ import type { Table, TableHost } from './table.ts'
 import { ASK_MS, SETTLE_MS } from './times.ts'
 
 /** The part of a hand-over that its table may use. */
-export interface TableHandOver extends Pick<HandOver, 'open' | 'isLeaving'> {
-  readonly membership: Pick<Membership, 'keeperOf' | 'confirmedOwner' | 'passOver'>
-  readonly placement: Pick<Placement, 'owners'>
-  readonly rebalancer: Pick<Rebalancer, 'replicate' | 'sendNow'>
+export interface TableHandOver
+  extends Pick<HandOver, 'open' | 'use' | 'collectAgain' | 'isJoining' | 'isLeaving' | 'isLeaf'> {
+  readonly membership: Pick<Membership, 'keeperOf' | 'confirmedOwner' | 'passOver' | 'meet'>
+  readonly placement: Placement
+  readonly rebalancer: Pick<Rebalancer, 'replicate' | 'sendNow' | 'markPlaced'>
+  readonly leavers: ReadonlySet<string>
+  readonly copies: Pick<Copies, 'send'>
   readonly arrivals: Pick<Arrivals, 'wait'>
 }
 
@@ -33,28 +38,37 @@ export class HandOver {
   readonly keepers: Keepers
   readonly membership: Membership
   readonly rebalancer: Rebalancer
+  readonly copies: Copies
   readonly arrivals: Arrivals
+  /** The members that know this node as a standby. They keep the rows that belong here once it uses the table. */
+  readonly askers = new Set<string>()
+  /** The trusted leavers that still send rows. */
+  readonly leavers = new Set<string>()
   readonly #host: TableHost
   readonly #table: Table<Placed>
-  /** Members that asked for this table before the node had it. They have kept the rows that now belong here. */
-  readonly #askers: string[]
   readonly #reports: LeaveReports
   #phase: 'unused' | 'joining' | 'open' | 'closed' = 'unused'
   isLeaving = false
   isLeaf = false
+  isStandby: boolean
 
-  constructor(host: TableHost, table: Table<Placed>, askers: string[]) {
+  constructor(host: TableHost, table: Table<Placed>) {
     this.name = table.name
     this.#host = host
     this.#table = table
-    this.#askers = askers
-    const keepers = new Keepers(host.selfName, () => this.rebalancer.scan())
+    this.isStandby = table.hasStandbys === true
+    const keepers = new Keepers(table, host.selfName, this.#asKeeper(), (name) =>
+      this.#onChange(name),
+    )
     const status = () => this.#status()
     const onProgress = () => this.#reports.update()
     const parts = { host, table, keepers, onProgress, send: this.#send.bind(this) }
     this.keepers = keepers
     this.rebalancer = new Rebalancer(parts)
-    this.arrivals = new Arrivals(host.clock, onProgress)
+    this.copies = new Copies(parts)
+    this.arrivals = new Arrivals(host.clock, onProgress, (name, last) =>
+      this.#onLastRow(name, last),
+    )
     this.#reports = new LeaveReports(host, table.name, status)
     this.membership = new Membership({ self: this, reports: this.#reports, status, ...parts })
     host.onRequest(table.name, (message) => this.#answer(message))
@@ -62,6 +76,20 @@ export class HandOver {
 
   get placement(): Placement {
     return this.keepers.placement
+  }
+
+  /** A leaver sends each row to all its owners. If those did so too, each pair of members would exchange rows. */
+  #onChange(name: string): void {
+    const isLeaver = this.keepers.get(name)?.state === 'leaving' && !this.isLeaving
+    if (isLeaver && this.#table.trustsLeavers) this.leavers.add(name)
+    else this.rebalancer.scan()
+  }
+
+  /** A leaver that has not reported its end may have reached only one owner of a row. */
+  #onLastRow(name: string, status: Status | undefined): void {
+    if (!this.leavers.delete(name)) return
+    if (status?.keeper.state !== 'leaving') this.keepers.doubtAll(this.#host.selfName)
+    this.rebalancer.scan()
   }
 
   // ---- joining ----------------------------------------------------------------------------
@@ -77,6 +105,28 @@ export class HandOver {
     ready({}).then(collect, collect)
   }
 
+  /** Makes a standby a keeper, which owns its share of the rows. */
+  use(): void {
+    if (!this.isStandby) return
+    this.isStandby = false
+    if (!this.isLeaving && !this.isLeaf) this.keepers.set(this.#host.selfName, this.#asKeeper())
+    this.collectAgain()
+    this.open()
+  }
+
+  #asKeeper(): Keeper {
+    return { state: this.isStandby ? 'standby' : 'keeps' }
+  }
+
+  /** Waits for the rows that others have kept in place of this node, as while it was blocked. */
+  collectAgain(): void {
+    if (this.#phase === 'open') this.#collectRows(this.#host.roster.metMs)
+  }
+
+  get isJoining(): boolean {
+    return this.#phase === 'joining'
+  }
+
   get isOpen(): boolean {
     return this.#phase === 'joining' || this.#phase === 'open'
   }
@@ -87,20 +137,22 @@ export class HandOver {
     const isLeaf = roster.leaves.has(selfName)
     if (this.isLeaving || isLeaf === this.isLeaf) return
     this.isLeaf = isLeaf
-    this.keepers.set(selfName, isLeaf ? undefined : { state: 'keeps' })
+    this.keepers.set(selfName, isLeaf ? undefined : this.#asKeeper())
     if (this.#phase === 'open') this.#collectRows(clock.now())
   }
 
   /** Among few members, this node asks each for its rows. Among many, it waits: they send rows when they learn of its join. */
   #collectRows(joinedMs: Millis): void {
-    const { clock, roster } = this.#host
+    const { clock, roster, selfName } = this.#host
     if (!this.isOpen) return
     this.#phase = 'open'
     const waitMs = roster.isFew ? 0 : joinedMs + SETTLE_MS - clock.now()
     this.arrivals.waitForUnasked(waitMs)
     // Among few members, `meet` asks for a status. Among many, it only presumes one.
     for (const name of roster.names) this.membership.meet(name)
-    for (const name of this.#askers.splice(0)) this.membership.askStatus(name)
+    for (const name of [...this.askers, ...this.keepers.confirmed()])
+      if (name !== selfName) this.membership.askStatus(name)
+    if (!this.isStandby) this.askers.clear()
     this.arrivals.endJoin()
   }
 
@@ -140,10 +192,11 @@ export class HandOver {
     this.#reports.close()
     this.membership.close()
     this.rebalancer.close()
+    this.copies.close()
     this.arrivals.close()
   }
 
-  /** Reports the rows that are lost because all other members are leaves or lack the table. The last member reports none. */
+  /** Reports the rows that are lost because all other members are leaves or absent. The last member reports none. */
   #reportUntaken(): void {
     const { roster, selfName } = this.#host
     if (!this.isDone || this.placement.size > 0) return
@@ -157,14 +210,16 @@ export class HandOver {
 
   /** Sends rows with the own status, and resolves with whether the member has taken them. */
   async #send(to: string, keys: readonly string[], timeoutMs = ASK_MS): Promise<boolean> {
-    // If this member turns out to lack the table, the rows need their next owner quickly.
+    // If this member turns out not to use the table, the rows need their next owner quickly.
     if (keys.length > 0) this.membership.searchOwnersAhead(to, keys)
     const hasChangedSince = this.keepers.watch(to)
-    const lacksStatus = this.keepers.lacksStatus(to)
-    const transfer = { to, keys, timeoutMs, lacksStatus, ownStatus: this.#status() }
-    // The member answers that it keeps the table, leaves, or lacks the table. Or it is silent, or gone (undefined).
+    // A member that is only presumed must refuse rows if it is a standby, since keepers may come before it.
+    const isForStandby = this.keepers.get(to)?.state === 'standby' || undefined
+    const transfer = { to, keys, timeoutMs, ownStatus: { isForStandby, ...this.#status() } }
+    // The member answers with its state. Or it is silent, or gone (undefined).
     const status = await exchange(this.#host, this.#table, transfer)
-    const isTaken = status?.keeper.state === 'keeps'
+    const state = status?.keeper.state
+    const isTaken = state === 'keeps' || (state === 'standby' && isForStandby === true)
     // If the member has changed meanwhile, an earlier process may have answered, so its status is ignored.
     // A scan then sends the refused rows again; it skips all that are placed.
     if (!hasChangedSince()) this.membership.update(to, status?.keeper)
@@ -178,13 +233,21 @@ export class HandOver {
    * L sends (`isReport`) once it has no rows left.
    */
   #answer({ from, text }: Message): object {
-    const { status, isReport, awaitsReport, rows } = readRequest(text)
+    const { status, isReport, awaitsReport, isForStandby, rows } = readRequest(text)
     if (isReport) {
       this.#onReport(from, status)
       return {}
     }
-    this.#onRows(from, status, this.isLeaving || this.isLeaf ? [] : rows)
+    if (this.isStandby) this.#noteAsker(from)
+    const refuses = this.isLeaving || this.isLeaf || (this.isStandby && !isForStandby)
+    this.#onRows(from, status, refuses ? [] : rows)
     return this.isLeaving && awaitsReport ? this.#reports.answer(from) : this.#status()
+  }
+
+  /** A restart would forget the askers, so it must be visible to them. */
+  #noteAsker(name: string): void {
+    this.askers.add(name)
+    if (!this.isLeaving) this.#host.roster.announceBootId()
   }
 
   #onReport(from: string, status: Status): void {
@@ -196,7 +259,7 @@ export class HandOver {
     if (rows.length > 0) this.open()
     if (this.isOpen) this.membership.update(from, status.keeper)
     for (const row of rows) {
-      const key = this.#table.merge(row)
+      const key = this.#table.merge(row, from)
       if (key !== undefined) this.rebalancer.replicate(key)
     }
   }

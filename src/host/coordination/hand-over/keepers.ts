@@ -1,34 +1,57 @@
 // The members that keep rows of one table, as this node knows them. Sends nothing and has no timers.
 
+import { Rendezvous } from '../../base/rendezvous.ts'
 import { Placement } from './placement.ts'
 
 /** One process of a member. It is replaced on each change, so another object means that it may lack rows. */
 export interface Keeper {
-  /** `silent`: it did not answer. `absent`: it does not have this table. */
-  readonly state: 'keeps' | 'leaving' | 'silent' | 'absent'
+  /** membership.ts explains the states. */
+  readonly state: 'keeps' | 'standby' | 'leaving' | 'silent' | 'absent'
   /** Undefined until the member has sent its status. */
   processId?: string | undefined
   /** It is in the member table, and has not been asked whether it has this table. */
   isPresumed?: boolean
+  /** It runs release 0.10.0, which sends each copy of a count back. */
+  isOutdated?: boolean | undefined
+}
+
+interface Shape {
+  readonly name: string
+  readonly replicas: number
 }
 
 export class Keepers {
   readonly #keeperByName = new Map<string, Keeper>()
   readonly #silent = new Set<string>()
-  readonly #onChange: () => void
+  readonly #table: Shape
+  readonly #onChange: (name: string) => void
   #placement: Placement | undefined
 
   /** `onChange` is called when the placement changes. */
-  constructor(selfName: string, onChange: () => void) {
-    this.#keeperByName.set(selfName, { state: 'keeps' })
+  constructor(table: Shape, selfName: string, self: Keeper, onChange: (name: string) => void) {
+    this.#keeperByName.set(selfName, self)
+    this.#table = table
     this.#onChange = onChange
   }
 
   get placement(): Placement {
-    this.#placement ??= new Placement(
-      new Map([...this.#keeperByName].filter(([, { state }]) => state === 'keeps')),
-    )
+    this.#placement ??= this.#place()
     return this.#placement
+  }
+
+  /** All rows use the same standbys, so that the others need not follow the table. */
+  #place(): Placement {
+    const { name, replicas } = this.#table
+    const keepers = this.#inState('keeps')
+    const standbys = this.#inState('standby')
+    const needed = new Rendezvous(standbys.keys()).nearest(name, replicas - keepers.size)
+    const ranked = keepers.size > 0 ? [...keepers.keys()] : needed.slice(0, 1)
+    for (const one of needed) keepers.set(one, standbys.get(one) as Keeper)
+    return new Placement(keepers, ranked)
+  }
+
+  #inState(state: Keeper['state']): Map<string, Keeper> {
+    return new Map([...this.#keeperByName].filter(([, keeper]) => keeper.state === state))
   }
 
   get(name: string): Keeper | undefined {
@@ -52,8 +75,23 @@ export class Keepers {
     return [...this.#silent]
   }
 
-  countAbsent(): number {
-    return [...this.#keeperByName.values()].filter(({ state }) => state === 'absent').length
+  /** The members that have sent a status, and may take rows. */
+  confirmed(): readonly string[] {
+    const isConfirmed = ([, keeper]: [string, Keeper]) => takesRows(keeper) && !keeper.isPresumed
+    return [...this.#keeperByName].filter(isConfirmed).map(([name]) => name)
+  }
+
+  /** The number of members that do not use the table. */
+  countUnused(): number {
+    const isUnused = ({ state }: Keeper) => state === 'absent' || state === 'standby'
+    return [...this.#keeperByName.values()].filter(isUnused).length
+  }
+
+  /** Makes each other owner count as one that may lack its rows. */
+  doubtAll(selfName: string): void {
+    for (const [name, keeper] of this.#keeperByName)
+      if (name !== selfName && takesRows(keeper)) this.#keeperByName.set(name, { ...keeper })
+    this.#placement = undefined
   }
 
   presume(name: string): void {
@@ -66,6 +104,7 @@ export class Keepers {
     if (known?.isPresumed && next?.state === 'keeps' && !next.isPresumed) {
       known.isPresumed = false
       known.processId = next.processId
+      known.isOutdated = next.isOutdated
       return true
     }
     if (known !== undefined && next !== undefined && isCovered(known, next)) return false
@@ -73,12 +112,16 @@ export class Keepers {
     else this.#keeperByName.set(name, next)
     if (next?.state === 'silent') this.#silent.add(name)
     else this.#silent.delete(name)
-    if (known?.state === 'keeps' || next?.state === 'keeps') {
+    if (takesRows(known) || takesRows(next)) {
       this.#placement = undefined
-      this.#onChange()
+      this.#onChange(name)
     }
     return true
   }
+}
+
+export function takesRows(keeper: Keeper | undefined): boolean {
+  return keeper?.state === 'keeps' || keeper?.state === 'standby'
 }
 
 /** A process that leaves never returns, although an earlier answer of it may be read later. */

@@ -2,20 +2,21 @@
 // and whether it still sends rows. status-questions.ts asks for it, and keepers.ts holds the result.
 //
 // Among few members, each one asks all others. Among many, that would connect all of them. So this node presumes
-// that each member has the table, and asks only those that it needs.
+// that each member uses the table, and asks only those that it needs.
 //
 //   state of a member   it has                       owns rows
 //   keeps, presumed     not been asked               yes
 //   keeps               sent its status              yes
 //   leaving             sent its status              no, and it sends its rows away
-//   absent              said that it lacks the table no
+//   standby             not used the table itself    only in place of missing keepers
+//   absent              no table, in release 0.10.0  no
 //   silent              not answered                 no, and it is asked again each second
 //
 // A table is *new* for a second or two after its node has joined. Any member may have rows for it then, so its
 // callers wait until each member that it asks has none left to send (arrivals.ts).
 
 import type { Millis } from '../../../core/index.ts'
-import type { Keeper, Keepers } from './keepers.ts'
+import { type Keeper, type Keepers, takesRows } from './keepers.ts'
 import { OwnerSearch } from './owner-search.ts'
 import { type QuestionParts, StatusQuestions } from './status-questions.ts'
 import type { TableHost } from './table.ts'
@@ -83,8 +84,8 @@ export class Membership {
     const { self } = this.#parts
     // A leaving member sends all its rows to those that stay.
     if (state === 'leaving' && !self.isLeaving) self.arrivals.expect(name)
-    // A silent member, or one without the table, has sent no status and cannot be asked further.
-    if (processId === undefined) return
+    // A silent or absent member cannot be asked further. A standby sends what it has without a further question.
+    if (processId === undefined || state === 'standby') return
     // The question tells the member of this process, and goes on until its rows are here. Among many members, that is
     // needless if it has only confirmed the presumption: the placement is the same, so no rows move.
     const mayMoveRows = !isAsPresumed || self.arrivals.isNew || this.#host.roster.isFew
@@ -93,7 +94,7 @@ export class Membership {
 
   /** Takes the keys away from a member that has not answered, until it does. */
   passOver(name: string): void {
-    if (name === this.#host.selfName || this.keeperOf(name)?.state !== 'keeps') return
+    if (name === this.#host.selfName || !takesRows(this.keeperOf(name))) return
     this.#keepers.set(name, { state: 'silent' })
     this.#questions.planPoll()
   }
@@ -111,18 +112,18 @@ export class Membership {
 
   // ---- presumed keepers -------------------------------------------------------------------
 
-  /** The first owner of a key that has the table. */
+  /** The first owner of a key that has sent its status. */
   confirmedOwner(key: string): string | Promise<string> {
     return this.#ownerSearch.find(key)
   }
 
   /**
-   * Call this before rows go to a member. If only 3 of 40 members have the table, the rows would otherwise try one
+   * Call this before rows go to a member. If only 3 of 40 members use the table, the rows would otherwise try one
    * presumed owner after another. They would reach the real one after its wait for them, and a rate limit would count from zero.
    */
   searchOwnersAhead(to: string, keys: readonly string[]): void {
-    if (!this.keeperOf(to)?.isPresumed || this.#keepers.countAbsent() === 0) return
-    for (const key of keys) void this.#ownerSearch.find(key)
+    if (!this.keeperOf(to)?.isPresumed || this.#keepers.countUnused() === 0) return
+    for (const key of keys) this.#ownerSearch.askRound(key, to, this.#parts.table.replicas)
   }
 
   /** Asks for a status. While the table is new, its callers also wait for the rows of that member. */

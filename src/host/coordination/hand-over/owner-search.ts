@@ -1,8 +1,8 @@
 // Finds the first owner of a key among many members, where keepers are only presumed. It asks the nearest one
-// whether it has the table. If not, that member leaves the placement, and the search goes on with the next.
+// whether it uses the table. If not, that member leaves the placement, and the search goes on with the next.
 //
-// Usually all members have the table, so one question is enough. But three of forty may have a rate limiter, and asking
-// the others in turn would take a dozen round trips. So each member that lacks the table or is silent widens the next
+// Usually all members use the table, so one question is enough. But three of forty may have a rate limiter, and asking
+// the others in turn would take a dozen round trips. So each member that does not use the table or is silent widens the next
 // round by `FEW`: it asks 1 member, then 16, then all.
 
 import type { Millis } from '../../../core/index.ts'
@@ -27,22 +27,28 @@ export class OwnerSearch {
   /** Each round calls this again, with the time at which the first one began. */
   find(key: string, sinceMs?: Millis): string | Promise<string> {
     const keepers = this.#keepers
-    const { ranking } = keepers.placement
-    const owner = ranking.first(key) ?? this.#host.selfName
+    const owner = keepers.placement.ranking.first(key) ?? this.#host.selfName
     if (!keepers.get(owner)?.isPresumed) return owner
     const nowMs = this.#host.clock.now()
-    const absent = keepers.countAbsent()
     // Only silence has prolonged this search. Nothing speaks against the presumption, so the caller waits no longer.
-    if (absent === 0 && sinceMs !== undefined && nowMs >= sinceMs + STATUS_MS) return owner
-    const width = absent === 0 ? 1 : FEW * (absent + keepers.silent().length)
-    // The search for another key may be asking this owner, but none of the members behind it.
-    const isRoundWide = this.#askingByName.has(owner) && this.#askingByName.size > FEW
-    for (const name of isRoundWide ? [] : ranking.nearest(key, width)) {
-      // Members behind a confirmed keeper cannot be the first owner.
-      if (!keepers.get(name)?.isPresumed) break
-      void this.#askOnce(name)
-    }
+    if (sinceMs !== undefined && nowMs >= sinceMs + STATUS_MS && keepers.countUnused() === 0)
+      return owner
+    this.askRound(key, owner, 1)
     return this.#askOnce(owner).then(() => this.find(key, sinceMs ?? nowMs))
+  }
+
+  /** Asks the members that may be among the first `count` owners, of which `presumed` is one. */
+  askRound(key: string, presumed: string, count: number): void {
+    const keepers = this.#keepers
+    // The search for another key may be asking this owner, but none of the members behind it.
+    if (this.#askingByName.has(presumed) && this.#askingByName.size > FEW) return
+    const unused = keepers.countUnused()
+    const width = unused === 0 ? count : FEW * (unused + keepers.silent().length)
+    let missing = count
+    for (const name of keepers.placement.ranking.nearest(key, width)) {
+      if (keepers.get(name)?.isPresumed) void this.#askOnce(name)
+      else if (--missing === 0) return
+    }
   }
 
   #askOnce(name: string): Promise<unknown> {

@@ -1,5 +1,5 @@
 // Says where rows belong. The owners of a row are the keepers nearest to its key, and each of them has a replica.
-// Sends nothing and has no timers.
+// If there are fewer keepers than replicas, standbys fill the places behind them. Sends nothing and has no timers.
 
 import { Rendezvous } from '../../base/rendezvous.ts'
 
@@ -15,9 +15,10 @@ export class Placement {
   readonly ranking: Rendezvous
   readonly size: number
 
-  constructor(keeperByName: ReadonlyMap<string, object>) {
+  /** `ranked` are the members that may be the first owner of a row. */
+  constructor(keeperByName: ReadonlyMap<string, object>, ranked: Iterable<string>) {
     this.keeperByName = keeperByName
-    this.ranking = new Rendezvous(keeperByName.keys())
+    this.ranking = new Rendezvous(ranked)
     this.size = keeperByName.size
   }
 

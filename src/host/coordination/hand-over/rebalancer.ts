@@ -60,7 +60,7 @@ export class Rebalancer {
       if (owner !== host.selfName) void send(owner, [key])
   }
 
-  /** Notes a change of a row whose only owner is this node. Sends nothing. */
+  /** Notes a change of a row that its other owners have, or receive as a copy. Sends nothing. */
   markPlaced(key: string): void {
     this.#noteChange(key, this.#parts.keepers.placement)
   }

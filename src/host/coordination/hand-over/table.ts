@@ -15,13 +15,17 @@ export interface Table<Row extends Placed> {
   readonly name: string
   /** How many members keep each row. */
   readonly replicas: number
+  /** If so, this node is a standby until `use()`. */
+  readonly hasStandbys?: boolean
+  /** If so, this node leaves it to a leaver to give their common rows to the next owner. */
+  readonly trustsLeavers?: boolean
   readonly keys: () => readonly string[]
   /** Undefined if the key has nothing to hand over. */
   readonly get: (key: string) => Row | undefined
-  /** The row as JSON. */
-  write(key: string, row: Row): unknown
+  /** The row as JSON, for a member. */
+  write(key: string, row: Row, to: string): unknown
   /** Merges what `write` made; repeating that must change nothing. Returns the key if the row may have to move on. */
-  readonly merge: (written: unknown) => string | undefined
+  readonly merge: (written: unknown, from: string) => string | undefined
   /** Removes a row that its owners have confirmed. */
   readonly drop: (key: string) => void
   /** Called when `leave()` begins. Rows that it writes are handed over too. */

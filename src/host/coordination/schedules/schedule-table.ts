@@ -36,7 +36,7 @@ export class ScheduleTable {
     const recorded = () => this.records.list(clock.now()).map(({ job }) => job)
     this.#host = tables.host
     this.#onEvicted = tables.overflow(NOTES_FULL)
-    this.handOver = tables.addReplicated({
+    this.handOver = tables.add({
       name: TABLE,
       keys: () => [...new Set([...noted(), ...recorded()])],
       // The hand-over notes on this object where the row is. A record outlasts the notes.

@@ -1,17 +1,21 @@
 // Collects the changes of one iteration of the event loop, so that each owner receives them in one request.
 // Each HTTP request brings one change in a callback of its own, so batches that leave in a microtask, as those
-// of claims do (host/coordination/leases/protocol/claim-batches.ts), would hold one change each.
+// of claims do (leases/protocol/claim-batches.ts), would hold one change each.
 
-import type { Clock } from '../../host/base/clock.ts'
-import { listOf } from '../../host/base/fields.ts'
+import type { Clock } from '../../base/clock.ts'
+import { listOf } from '../../base/fields.ts'
 import { type Change, type Count, readCount } from './count-table.ts'
 
 export const BATCH_CHANGES_MAX = 1000
 
-/** Null: the owner has not applied the change. Undefined: the owner did not answer. */
-type Outcome = Count | null | undefined
+/** The answer of an owner that still waits for the count. It has not applied the change. */
+export const MOVING = 'moving'
 
-export const readOutcome = (value: unknown): Outcome => (value === null ? null : readCount(value))
+/** Null: the owner has not applied the change. Undefined: the owner did not answer. */
+export type Outcome = Count | typeof MOVING | null | undefined
+
+export const readOutcome = (value: unknown): Outcome =>
+  value === null || value === MOVING ? value : readCount(value)
 export const readOutcomes = (value: unknown) => listOf(value, BATCH_CHANGES_MAX).map(readOutcome)
 
 type Send = (owner: string, changes: readonly Change[]) => Promise<readonly Outcome[] | undefined>

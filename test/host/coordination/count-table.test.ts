@@ -1,8 +1,8 @@
 // Counts in windows: when a window begins and ends, and that memory stays bounded.
 
 import { expect, test } from 'vitest'
-import { readRow, writeRow } from '../../src/adapters/limits/count-row.ts'
-import { type Change, CountTable } from '../../src/adapters/limits/count-table.ts'
+import { mergeRow, readRow, writeRow } from '../../../src/host/coordination/counts/count-row.ts'
+import { type Change, CountTable } from '../../../src/host/coordination/counts/count-table.ts'
 
 const HIT: Change = { key: 'tea', how: 'add', hits: 1, windowMs: 1000 }
 
@@ -27,7 +27,10 @@ function transferFrom(table: CountTable) {
   const row = table.get('tea') ?? expect.unreachable()
   const text = JSON.stringify(writeRow('tea', row, nowMs, () => `${++ids}`))
   return (to: CountTable) => {
-    to.merge(...readRow(JSON.parse(text), nowMs))
+    const [key, other] = readRow(JSON.parse(text), nowMs)
+    const there = to.get(key)
+    if (there === undefined) to.put(key, other)
+    else mergeRow(there, other)
     return to.apply({ ...HIT, hits: 0 })
   }
 }
@@ -80,6 +83,40 @@ test('windows that have ended are removed, and at most as many are kept as allow
   for (let i = 0; i < 5; i++) table.apply({ ...HIT, key: `b${i}` })
   expect(table.keys()).toHaveLength(5)
   expect(evicted).toBe(990)
+})
+
+test('a flood of new clients displaces no other count, and refused clients go last', () => {
+  const table = tableOf(10)
+  const read = (key: string) => table.apply({ ...HIT, key, hits: 0 }).hits
+  table.apply({ ...HIT, key: 'refused', hits: 5, limit: 5 })
+  table.apply({ ...HIT, key: 'near', hits: 4, limit: 5 })
+  for (let i = 0; i < 100; i++) table.apply({ ...HIT, key: `a${i}`, limit: 5 })
+  expect([read('refused'), read('near')]).toEqual([5, 4])
+  for (let i = 0; i < 100; i++) table.apply({ ...HIT, key: `b${i}`, hits: 2, limit: 5 })
+  expect([read('refused'), read('near')]).toEqual([5, 0])
+})
+
+test('a copy follows a reset and the new window after it', () => {
+  const [owner, next] = [tableOf(), tableOf()]
+  owner.apply(HIT)
+  transferFrom(owner)(next)
+  nowMs = 900
+  owner.apply({ ...HIT, how: 'delete' })
+  owner.apply(HIT)
+  expect(transferFrom(owner)(next)).toEqual({ hits: 1, leftMs: 1000 })
+})
+
+test('a count that moves a hundred times, and is copied back each time, counts each hit once', () => {
+  let owner = tableOf()
+  owner.apply(HIT)
+  for (let hits = 2; hits <= 100; hits++) {
+    const [former, next] = [owner, tableOf()]
+    const late = transferFrom(former)
+    late(next)
+    next.apply(HIT)
+    expect([transferFrom(next)(former).hits, late(next).hits]).toEqual([hits, hits])
+    owner = next
+  }
 })
 
 test('a signed count begins below zero', () => {

@@ -1,9 +1,9 @@
 // Counts in windows of time: the rows that one member keeps for all. Their number is bounded.
 
-import type { Millis } from '../../core/index.ts'
-import { fieldsOf, numberOf } from '../../host/base/fields.ts'
-import { ExpiringRows } from '../../host/coordination/hand-over/expiring-rows.ts'
-import { type CountRow, emptyRow, leftMsOf, mergeRow } from './count-row.ts'
+import type { Millis } from '../../../core/index.ts'
+import { fieldsOf, numberOf, textOf } from '../../base/fields.ts'
+import { ExpiringRows } from '../hand-over/expiring-rows.ts'
+import { type CountRow, emptyRow, leftMsOf } from './count-row.ts'
 
 /** A change of a count. */
 export interface Change {
@@ -19,6 +19,8 @@ export interface Change {
   /** A count that has returned to zero begins a new window. */
   readonly restartsAtZero?: boolean | undefined
   readonly over?: OverLimit | undefined
+  /** The limit with which the caller compares the count; 0 if it does not tell. */
+  readonly limit?: number | undefined
 }
 
 /** Begins the window anew when a count is over its limit. */
@@ -33,27 +35,42 @@ export interface Count {
   readonly hits: number
   /** Until the window ends. -1: it has no end. */
   readonly leftMs: Millis
-  /** The sum of refunds.ts. Missing if it is 0. */
-  readonly refunded?: number
+  /** The count includes the hits at earlier owners. Only an answer to another member has this. */
+  readonly hasTravelled?: boolean
 }
 
 export const NONE: Count = { hits: 0, leftMs: 0 }
 
 /** Checks a count that another member has sent. */
 export function readCount(value: unknown): Count {
-  const { hits, leftMs, refunded } = fieldsOf(value)
+  const { hits, leftMs, hasTravelled } = fieldsOf(value)
   const count = { hits: numberOf(hits), leftMs: numberOf(leftMs) }
-  return refunded === undefined ? count : { ...count, refunded: numberOf(refunded) }
+  return hasTravelled === true ? { hasTravelled, ...count } : count
 }
-/** How long a deleted count is remembered at most, in case another member sends it again. */
-const TOMBSTONE_MS = 600_000
+
+/** Checks a change that another member has sent. One invalid count would make each transfer with it invalid. */
+export function readChange(value: unknown): Change {
+  const { key, hits, windowMs, limit = 0 } = fieldsOf(value)
+  textOf(key)
+  for (const number of [hits, windowMs, limit]) numberOf(number)
+  return value as Change
+}
+
+/** How long a deleted count without an end is remembered, in case another member sends it again. */
+export const TOMBSTONE_MS = 600_000
+
+export const isSpent = (hits: number, limit: number | undefined) => !!limit && hits >= limit
+
+const isUnspent = ({ hits, limit, state }: CountRow) => state !== 'set' && !isSpent(hits, limit)
+/** A flood of clients with one hit each displaces no other count, and those of refused clients go last. */
+const EVICTED_FIRST = [(row: CountRow) => row.hits <= 1 && isUnspent(row), isUnspent]
 
 export class CountTable {
   readonly #now: () => Millis
   readonly #rows: ExpiringRows<CountRow>
   readonly #onEvicted: (rows: number) => void
 
-  /** A full table forgets its oldest counts, and reports their number to `onEvicted`. */
+  /** A full table forgets counts, and reports their number to `onEvicted`. */
   constructor(now: () => Millis, rowsMax: number, onEvicted: (rows: number) => void) {
     this.#now = now
     this.#rows = new ExpiringRows(rowsMax)
@@ -72,44 +89,40 @@ export class CountTable {
     this.#rows.delete(key)
   }
 
-  /** Takes over a count from another member. */
-  merge(key: string, other: CountRow): void {
-    const row = this.get(key)
-    if (row === undefined) this.#put(key, other, this.#now())
-    else mergeRow(row, other)
+  put(key: string, row: CountRow, now = this.#now()): void {
+    const lost = this.#rows.setEvicting(key, row, now, EVICTED_FIRST)
+    if (lost > 0) this.#onEvicted(lost)
   }
 
   /** Changes a count, and returns it. A deleted one is returned as it was. */
-  apply({ key, how, hits, windowMs, isSigned, restartsAtZero, over }: Change): Count {
+  apply(change: Change): Count {
+    const { key, how, hits, windowMs, isSigned, restartsAtZero, over } = change
     const now = this.#now()
     const row = this.#rows.get(key, now) ?? emptyRow()
-    if (how === 'delete') return this.#delete(key, row, now)
+    if (how === 'delete') return erase(row, now)
     const isNew = how === 'set' || row.state === 'deleted' || (restartsAtZero && row.hits === 0)
     if (how === 'add' && !isSigned && (hits === 0 || (isNew && hits < 0))) return countOf(row, now)
     const before = isNew ? 0 : row.hits
     row.hits = isSigned ? before + hits : Math.max(0, before + hits)
+    row.isChanged = true
+    if (isNew || hits > 0) row.limit = change.limit
     if (isNew) {
       row.untilMs = endOf(windowMs, now)
       row.state = how === 'set' ? 'set' : 'counting'
-      this.#put(key, row, now)
+      this.put(key, row, now)
     }
     if (over !== undefined) lengthen(row, over, now)
     return countOf(row, now)
   }
+}
 
-  #delete(key: string, row: CountRow, now: Millis): Count {
-    const count = countOf(row, now)
-    if (row.shares === undefined) this.drop(key)
-    row.hits = 0
-    row.state = 'deleted'
-    row.untilMs = Math.min(row.untilMs, now + TOMBSTONE_MS)
-    return count
-  }
-
-  #put(key: string, row: CountRow, now: Millis): void {
-    const lost = this.#rows.setEvicting(key, row, now)
-    if (lost > 0) this.#onEvicted(lost)
-  }
+function erase(row: CountRow, now: Millis): Count {
+  const count = countOf(row, now)
+  row.hits = 0
+  row.state = 'deleted'
+  row.isChanged = true
+  if (row.untilMs === Number.POSITIVE_INFINITY) row.untilMs = now + TOMBSTONE_MS
+  return count
 }
 
 function lengthen(row: CountRow, { limit, windowMs, at }: OverLimit, now: Millis): void {

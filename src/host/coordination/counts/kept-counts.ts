@@ -1,0 +1,181 @@
+// The counts of rate limits that this member keeps. Two members have each count: its owner changes it, and the
+// next member holds a copy, from which it goes on if the owner fails. Members without a limiter are standbys.
+//
+// Invariant: while counts are on their way here, only a *current* row answers a hit. A row is current at the
+// member that has last counted in it, until that member hands it to a new owner. A copy is not, since it may lag.
+// Nor is any row after a block of this process, since the next member may have counted meanwhile.
+
+import type { Millis } from '../../../core/index.ts'
+import type { Alarm } from '../../base/clock.ts'
+import { fieldsOf, listOf } from '../../base/fields.ts'
+import type { Faults } from '../../reports/faults/faults.ts'
+import type { TableHandOver } from '../hand-over/hand-over.ts'
+import type { TableHost } from '../hand-over/table.ts'
+import type { Tables } from '../hand-over/tables.ts'
+import { STATUS_MS } from '../hand-over/times.ts'
+import {
+  type CountRow,
+  hasTravelled,
+  type Merged,
+  mergeRow,
+  readRow,
+  replaceRow,
+  writeRow,
+} from './count-row.ts'
+import { type Change, type Count, CountTable, isSpent } from './count-table.ts'
+
+const REPLICAS = 2
+const ROWS_MAX = 200_000
+/**
+ * A change waits for its count until rows have been expected for this long. With a row at hand, or
+ * after a block, only the latest hits are at stake.
+ */
+const ARRIVAL_MS = 10_000
+const LATEST_HITS_MS = 2000
+/** A process with a limiter reads its clock this often, to notice its own blocks. */
+const BEAT_MS = 250
+const FULL = `this node keeps ${ROWS_MAX} counts of rate limits and forgets some, those of refused clients last; use shorter windows or more members`
+const UNTAKEN =
+  'this node leaves, and no member that stays can keep its counts of rate limits, so refused clients may pass again; keep one member running that accepts connections'
+
+export class KeptCounts {
+  readonly handOver: TableHandOver
+  readonly #host: TableHost
+  readonly #table: CountTable
+  readonly #beat: Alarm
+  #awakeMs = Number.POSITIVE_INFINITY
+  /** When the last block ended. */
+  #wokeMs = Number.NEGATIVE_INFINITY
+  /** Rises with each block. */
+  #epoch = 1
+  #ids = 0
+
+  constructor(tables: Tables, faults: Faults) {
+    const { clock, logger } = tables.host
+    const warnOfEvicted = tables.overflow(FULL)
+    const table = new CountTable(clock.now, ROWS_MAX, (rows) => {
+      warnOfEvicted(rows)
+      faults.count('limit', 'counts of rate limits', rows)
+    })
+    this.#host = tables.host
+    this.#table = table
+    this.#beat = clock.alarm(() => this.#onBeat())
+    this.handOver = tables.add<CountRow>({
+      name: 'hearsay:limit-rows',
+      replicas: REPLICAS,
+      hasStandbys: true,
+      trustsLeavers: true,
+      keys: () => table.keys(),
+      get: (key) => table.get(key),
+      write: (key, row, to) => this.#write(key, row, to),
+      merge: (written, from) => this.#merge(written, from),
+      drop: (key) => table.drop(key),
+      onUntaken: (counts, members) => logger.warn({ counts, members }, UNTAKEN),
+    })
+  }
+
+  readonly newId = (): string => `${this.#host.processId}-${++this.#ids}`
+
+  /** Makes this member an owner of counts. */
+  use(): void {
+    this.handOver.use()
+    this.#onBeat()
+  }
+
+  close(): void {
+    this.#beat.clear()
+  }
+
+  ownerOf(key: string): string {
+    return this.handOver.placement.ranking.first(key) ?? this.#host.selfName
+  }
+
+  /** Resolves when no further count is expected. Undefined if a change of this key need not wait. */
+  arrivalOf(key: string): Promise<void> | undefined {
+    const nowMs = this.#host.clock.now()
+    this.#noticeBlock(nowMs)
+    const row = this.#table.get(key)
+    if (row?.currentIn === this.#epoch) return undefined
+    const lacksAll = row === undefined && nowMs > this.#wokeMs + ARRIVAL_MS
+    return this.handOver.arrivals.wait(lacksAll ? ARRIVAL_MS : LATEST_HITS_MS)
+  }
+
+  /** Changes a count, and sends it to its other owners. */
+  apply(change: Change): Count {
+    const { key, how, hits, limit } = change
+    const count = this.#table.apply(change)
+    const row = this.#table.get(key)
+    if (row === undefined) return count
+    if (row.isChanged) {
+      row.source = undefined
+      const hasCrossed = isSpent(count.hits, limit) && !isSpent(count.hits - hits, limit)
+      this.#spread(key, row, hasCrossed || how !== 'add')
+    }
+    return hasTravelled(row) ? { hasTravelled: true, ...count } : count
+  }
+
+  /** A copy is urgent if a client has reached its limit, or was blocked or reset. */
+  #spread(key: string, row: CountRow, isUrgent: boolean): void {
+    const { copies, rebalancer } = this.handOver
+    const { roster, selfName } = this.#host
+    if (this.ownerOf(key) !== selfName) return rebalancer.replicate(key)
+    // The holder of the copy must notice a quick restart of this process, to send the copy back.
+    if (roster.hasOthers) roster.announceBootId()
+    row.currentIn = this.#epoch
+    rebalancer.markPlaced(key)
+    copies.send(key, isUrgent)
+  }
+
+  #write(key: string, row: CountRow, to: string): object {
+    const { isLeaving, placement } = this.handOver
+    const isCopy = row.currentIn !== this.#epoch || to !== this.ownerOf(key)
+    const receivers = isLeaving ? placement.owners(key, REPLICAS) : undefined
+    if (!isCopy) row.currentIn = 0
+    return { isCopy, receivers, ...writeRow(key, row, this.#host.clock.now(), this.newId) }
+  }
+
+  /** Returns the key if an owner may lack something of the row. */
+  #merge(written: unknown, from: string): string | undefined {
+    const { clock, roster, selfName } = this.#host
+    const { leavers, membership, placement, rebalancer } = this.handOver
+    const [key, other] = readRow(written, clock.now())
+    const { isCopy, receivers = [] } = fieldsOf(written)
+    const owner = this.ownerOf(key)
+    const source = from === owner ? membership.keeperOf(from)?.processId : undefined
+    const row = this.#table.get(key) ?? other
+    let merged: Merged = 'equal'
+    if (row === other) this.#table.put(key, row)
+    // The copy of a window that has ended at its owner lasts a moment longer here, and must not add to the next one.
+    else if (source !== undefined && source === row.source) replaceRow(row, other)
+    else merged = mergeRow(row, other)
+    if (merged !== 'ahead') row.source = merged === 'equal' ? source : undefined
+    if (isCopy !== true) row.currentIn = this.#epoch
+    else if (owner !== selfName) row.currentIn = 0
+    roster.announceBootId()
+    const owners = placement.owners(key, REPLICAS)
+    if (!owners.includes(selfName) || merged === 'both') return key
+    if (merged === 'ahead') return row.placed === placement ? undefined : key
+    const holders = leavers.has(from) ? listOf(receivers, REPLICAS) : [from]
+    if (owners.some((name) => name !== selfName && !holders.includes(name))) return key
+    rebalancer.markPlaced(key)
+    return undefined
+  }
+
+  #onBeat(): void {
+    const nowMs = this.#host.clock.now()
+    this.#noticeBlock(nowMs)
+    this.#awakeMs = nowMs
+    this.#beat.set(nowMs + BEAT_MS)
+  }
+
+  /** Other members pass over an owner that is silent for `STATUS_MS`. */
+  #noticeBlock(nowMs: Millis): void {
+    if (nowMs < this.#awakeMs + STATUS_MS) return
+    // On a member whose turns are all that long, a wait that began anew in each of them would never end.
+    const isSteady = this.#awakeMs < this.#wokeMs + BEAT_MS
+    this.#awakeMs = this.#wokeMs = nowMs
+    if (isSteady) return
+    this.#epoch++
+    this.handOver.collectAgain()
+  }
+}

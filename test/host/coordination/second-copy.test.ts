@@ -1,0 +1,151 @@
+// Counts of rate limits outlast crashes, restarts, blocks, and deployments of processes that have no limiter yet.
+
+import { describe, expect, test } from 'vitest'
+import { expressStore } from '../../../src/adapters/limits.ts'
+import { Rendezvous } from '../../../src/host/base/rendezvous.ts'
+import type { SimCluster } from '../../../src/testing/index.ts'
+import { settled } from './rig.ts'
+
+const KEYS = Array.from({ length: 60 }, (_, at) => `client ${at}`)
+
+const ownersOf = ({ names }: SimCluster, key: string) =>
+  new Rendezvous(names).nearest(`login:${key}`, 2)
+
+function storeOn(cluster: SimCluster, name: string, windowMs = 3_600_000) {
+  const store = expressStore(cluster.node(name), 'login')
+  store.init({ windowMs, limit: 5 })
+  return store
+}
+
+/** Each client hits once. Returns the different counts. */
+async function hitAll(cluster: SimCluster, name: string, windowMs?: number) {
+  const store = storeOn(cluster, name, windowMs)
+  const counts = await cluster.complete(Promise.all(KEYS.map((key) => store.increment(key))))
+  return [...new Set(counts.map(({ totalHits }) => totalHits))]
+}
+
+async function withLimiters(nodes: number, limiters = nodes) {
+  const cluster = await settled({ nodes, options: { logger: false } })
+  for (const name of cluster.names.slice(0, limiters)) storeOn(cluster, name)
+  await cluster.run(3000)
+  return cluster
+}
+
+describe.each([3, 18])('among %i members', (nodes) => {
+  test.each(['kill', 'crash'] as const)(
+    'counts outlast a %s of one member after the other, 100 ms after a hit',
+    async (how) => {
+      await using cluster = await withLimiters(nodes)
+      for (const [at, name] of ['n2', 'n3'].entries()) {
+        expect(await hitAll(cluster, 'n1')).toEqual([at + 1])
+        await cluster.run(100)
+        cluster[how](name)
+        await cluster.run(20_000)
+      }
+      expect(await hitAll(cluster, 'n1')).toEqual([3])
+    },
+  )
+
+  test.each([true, false])(
+    'idle counts outlast a quick restart of each member; with limiters: %s',
+    async (isEager) => {
+      await using cluster = await withLimiters(nodes, isEager ? nodes : 1)
+      await hitAll(cluster, 'n1')
+      for (const name of cluster.names) {
+        await cluster.run(3000)
+        cluster.crash(name)
+        cluster.start(name)
+        if (isEager) storeOn(cluster, name)
+      }
+      expect(await hitAll(cluster, 'n2')).toEqual([2])
+    },
+  )
+
+  test('counts outlast a deployment of processes that create their limiters later', async () => {
+    await using cluster = await withLimiters(nodes, 2)
+    await hitAll(cluster, 'n1')
+    for (const name of cluster.names) {
+      cluster.start(`new-${name}`)
+      await cluster.run(1000)
+      await cluster.complete(cluster.node(name).leave())
+    }
+    expect([await hitAll(cluster, 'new-n1'), await hitAll(cluster, 'new-n2')]).toEqual([[2], [3]])
+  })
+})
+
+test('a member without a limiter counts no hit beside one that has a limiter', async () => {
+  await using cluster = await withLimiters(3, 1)
+  for (const name of ['n2', 'n3']) cluster.freeze(name, 800)
+  const startMs = cluster.nowMs
+  expect([await hitAll(cluster, 'n1'), cluster.nowMs - startMs]).toEqual([[1], 0])
+})
+
+test('a blocked member delays no copy for another one', async () => {
+  await using cluster = await withLimiters(4)
+  const keys = KEYS.filter((key) => ownersOf(cluster, key)[0] === 'n1')
+  const copied = keys.filter((key) => ownersOf(cluster, key)[1] === 'n2')
+  const store = storeOn(cluster, 'n1')
+  cluster.freeze('n3', 1500)
+  for (const _ of [1, 2]) {
+    await Promise.all(keys.map((key) => store.increment(key)))
+    await cluster.run(100)
+  }
+  cluster.kill('n1')
+  const reads = Promise.all(copied.map((key) => storeOn(cluster, 'n2').get(key)))
+  expect(new Set((await cluster.complete(reads)).map((one) => one.totalHits))).toEqual(new Set([2]))
+})
+
+test('a hit waits for a count whose former owner is blocked', async () => {
+  await using cluster = await withLimiters(2)
+  await hitAll(cluster, 'n1')
+  cluster.start('new')
+  await cluster.run(3000)
+  for (const name of ['n1', 'n2']) cluster.freeze(name, 800)
+  expect(await hitAll(cluster, 'new')).toEqual([2])
+})
+
+test('an owner that wakes from a block first collects the hits that others have counted', async () => {
+  await using cluster = await withLimiters(3)
+  await hitAll(cluster, 'n1')
+  await cluster.run(100)
+  cluster.freeze('n3', 3000)
+  const store = storeOn(cluster, 'n3')
+  const waking = new Promise<{ totalHits: number }[]>((resolve) =>
+    cluster.after(3000.001, () => resolve(Promise.all(KEYS.map((key) => store.increment(key))))),
+  )
+  for (let round = 0; round < 4; round++) await hitAll(cluster, 'n1')
+  const counts = await cluster.complete(waking)
+  expect(counts.filter(({ totalHits }) => totalHits <= 5)).toEqual([])
+})
+
+test('hits that a slow owner answers too late count once', async () => {
+  await using cluster = await withLimiters(3)
+  cluster.busy('n3', 1200)
+  await cluster.run(2500)
+  await hitAll(cluster, 'n1')
+  await cluster.run(5000)
+  cluster.busy('n3', 0)
+  await cluster.run(5000)
+  expect(await hitAll(cluster, 'n1')).toEqual([2])
+})
+
+test('a copy that a block has made outlast its window adds nothing to the next one', async () => {
+  await using cluster = await withLimiters(2)
+  const key = KEYS.find((one) => ownersOf(cluster, one)[0] === 'n1') ?? ''
+  const store = storeOn(cluster, 'n1', 5000)
+  cluster.freeze('n2', 800)
+  for (const _ of [1, 2, 3]) await store.increment(key)
+  await cluster.run(5100)
+  await store.increment(key)
+  await cluster.run(2000)
+  expect((await store.get(key)).totalHits).toBe(1)
+  cluster.kill('n1')
+  expect((await cluster.complete(storeOn(cluster, 'n2').get(key))).totalHits).toBe(1)
+})
+
+test('a member that is cut off from both copies refuses the clients that it has refused', async () => {
+  await using cluster = await withLimiters(4)
+  for (let round = 0; round < 5; round++) await hitAll(cluster, 'n1')
+  cluster.partition(['n1'])
+  expect(Math.min(...(await hitAll(cluster, 'n1')))).toBeGreaterThan(5)
+})

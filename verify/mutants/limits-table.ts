@@ -1,0 +1,68 @@
+// Defects of rate limits, each with the rule of `npm run verify api-storm` that it breaks.
+
+import type { Mutant } from './mutant.ts'
+
+const KEPT = 'host/coordination/counts/kept-counts.ts'
+const HAND_OVER = 'host/coordination/hand-over/hand-over.ts'
+
+export const limitMutants: readonly Mutant[] = [
+  {
+    name: 'counts-have-no-copy',
+    situation: { workloads: ['limits'], faults: [['kill', 14_000, 5000]] },
+    defect: 'sends no change of a count to the next member',
+    aim: 'delivery',
+    patches: [{ file: KEPT, find: 'copies.send(key, isUrgent)', replace: '' }],
+  },
+  {
+    name: 'copies-lag',
+    situation: { workloads: ['limits'], faults: [['kill', 14_000, 5000]] },
+    defect: 'gathers the changes of five seconds for the second copy',
+    aim: 'delivery',
+    patches: [
+      {
+        file: 'host/coordination/hand-over/copies.ts',
+        find: 'if (this.#changed.size === 0) this.#alarm.set(host.clock.now() + GATHER_MS)',
+        replace: 'isUrgent = false; this.#alarm.set(host.clock.now() + 5000)',
+      },
+    ],
+  },
+  {
+    name: 'lazy-process-keeps-nothing',
+    situation: { workloads: ['limits'], faults: [['roll', 8000, 0]], nodes: 2 },
+    defect: 'gives no count to a process that has no limiter yet',
+    aim: 'delivery',
+    patches: [
+      {
+        file: 'host/coordination/hand-over/keepers.ts',
+        find: "this.#inState('standby')",
+        replace: 'new Map()',
+      },
+    ],
+  },
+  {
+    name: 'hit-overtakes-its-count',
+    situation: { workloads: ['limits'], faults: [['roll', 8000, 0]], delayMs: 40 },
+    defect: 'lets a new owner answer before its counts have arrived',
+    aim: 'delivery',
+    patches: [{ file: KEPT, find: 'row?.currentIn === this.#epoch', replace: 'true' }],
+  },
+  {
+    name: 'lost-copy-is-not-replaced',
+    situation: {
+      workloads: ['limits'],
+      faults: [
+        ['kill', 12_000, 60_000],
+        ['kill', 26_000, 60_000],
+      ],
+    },
+    defect: 'copies no count again after one of its two members has failed',
+    aim: 'delivery',
+    patches: [
+      {
+        file: HAND_OVER,
+        find: 'else this.rebalancer.scan()',
+        replace: "else if (this.keepers.get(name)?.state === 'keeps') this.rebalancer.scan()",
+      },
+    ],
+  },
+]
