@@ -18,6 +18,7 @@ import { progress } from '../bench/support/lines.ts'
 import { apiMutants } from './mutants/api-table.ts'
 import { bundleMutants, SOUND } from './mutants/build.ts'
 import { runTests } from './mutants/by-tests.ts'
+import { causalityMutants } from './mutants/causality-table.ts'
 import { councilMutants } from './mutants/council-table.ts'
 import { deploymentMutants } from './mutants/deployments-table.ts'
 import { historyMutants } from './mutants/histories-table.ts'
@@ -51,6 +52,7 @@ const table = isApi
       ...councilMutants,
       ...deploymentMutants,
       ...historyMutants,
+      ...causalityMutants,
       ...limitMutants,
     ]
   : ofCore

@@ -179,7 +179,6 @@ function addMessaging(parts: ReturnType<typeof addNetwork>) {
 
 function addSharing(parts: ReturnType<typeof addMessaging>) {
   const { joining, links, messenger, readiness } = parts
-  const state = stateOf(parts)
   const coordination = new Coordination({
     ...parts,
     joined: (waiting) => readiness.wait({ isJoinEnough: true, ...waiting }, 'joining the cluster'),
@@ -191,11 +190,15 @@ function addSharing(parts: ReturnType<typeof addMessaging>) {
   })
   links.lost.on((name) => coordination.connectionLost(name))
   messenger.sessionLost.on((name) => coordination.sessionLost(name))
+  const state = stateOf(parts, coordination)
   const presence = presenceOf({ ...parts, state })
   return { ...parts, state, coordination, presence }
 }
 
-function stateOf(parts: ReturnType<typeof addMessaging>): StateOfNode {
+function stateOf(
+  parts: ReturnType<typeof addMessaging>,
+  { leases, locks }: Coordination,
+): StateOfNode {
   const { aloneAfterMs, clock, commands, driver, faults, joining, logger, machine } = parts
   const { gate, limits, messenger, persistence, reader, readiness, selfName } = parts
   const peerNames = () => reader.peerNames()
@@ -216,6 +219,12 @@ function stateOf(parts: ReturnType<typeof addMessaging>): StateOfNode {
     joined: (waiting) => readiness.wait({ isJoinEnough: true, ...waiting }, 'joining the cluster'),
     ready: (waiting) => readiness.wait(waiting, 'joining the cluster'),
     isBlocked: async (address) => (await checkSeed(commands, address)) === 'silent',
+    ...{ bindContext: parts.bindContext, config: parts.config, links: parts.links },
+    writes: messenger.writes,
+    lock: locks.lock,
+    hasLocks: () => leases.council.cause?.kind !== 'outdated',
+    seesMajority: () => 2 * (peerNames().length + 1) > machine.clusterSize,
+    whenReady: (waiting) => (gate.isOpen ? undefined : gate.pass(0, waiting, async () => {})),
     reads: machine.state,
     request: messenger.request,
     onRequest: messenger.onRequest,

@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { allCheckers } from '../../src/sim/index.ts'
 import { apiMutants } from '../../verify/mutants/api-table.ts'
+import { causalityMutants } from '../../verify/mutants/causality-table.ts'
 import { councilMutants } from '../../verify/mutants/council-table.ts'
 import { deploymentMutants } from '../../verify/mutants/deployments-table.ts'
 import { historyMutants } from '../../verify/mutants/histories-table.ts'
@@ -24,6 +25,7 @@ const ofApi = [
   ...deploymentMutants,
   ...limitMutants,
   ...historyMutants,
+  ...causalityMutants,
 ]
 const all = [...ofApi, ...mutants, ...stateMutants, ...testedStateMutants]
 

@@ -75,8 +75,10 @@ export const sharedHandlers: Handlers<SharedRouteId> = {
   deleteSharedKey: async ({ agent, param, key, query: { replaces, ...options } }) => {
     const map = mapOf(agent, param)
     checkUnchanged(map, key, replaces)
-    if (!map.has(key)) throw noSuchKey(key)
-    return writtenJson(param, key, await map.delete(key, options))
+    // A key that is missing here is deleted too, since its write may not have arrived yet.
+    const [wasHere, written] = [map.has(key), await map.delete(key, options)]
+    if (!wasHere) throw noSuchKey(key)
+    return writtenJson(param, key, written)
   },
 
   counter: async (call) => counterJson(await catchUp(call), call.param),
@@ -99,8 +101,9 @@ export const sharedHandlers: Handlers<SharedRouteId> = {
 
   removeElement: async ({ agent, param, key, query }) => {
     const set = agent.node.state.set(param)
-    if (!set.has(key)) throw noSuchElement(param, key)
-    return writtenJson(param, key, await set.remove(key, query))
+    const [wasHere, written] = [set.has(key), await set.remove(key, query)]
+    if (!wasHere) throw noSuchElement(param, key)
+    return writtenJson(param, key, written)
   },
 
   flag: async (call) => {

@@ -67,7 +67,7 @@ export const sharedRoutes = {
     method: 'DELETE',
     path: '/v1/state/maps/:map/:key',
     scope: 'write',
-    does: 'Deletes a key of a shared map.',
+    does: 'Deletes a key of a shared map. A key that has not reached this agent is deleted too, with a 404.',
     query: sharedDeleteQuery,
     body: undefined,
     answer: { kind: 'json', shape: shapes.sharedWritten },

@@ -73,8 +73,7 @@ export interface MapEntry<T> extends MapMeta {
 }
 
 /**
- * A change of a key. Of several changes between two reads, only the last one is reported. `delete`
- * also stands for a new value that the codec cannot read.
+ * A change of a key. Of several changes between two reads, only the last one is reported.
  */
 export type MapChange<T> =
   | ({ readonly kind: 'set' } & MapEntry<T>)
@@ -95,7 +94,7 @@ export interface MapWriteOptions extends OwnWriteOptions {
  */
 export interface SharedMap<In, T = In> {
   readonly name: string
-  /** How many keys have a value that can be read. It decodes them all; `keys().length` is faster in a large map. */
+  /** The number of keys. With a schema it checks all values, and throws as `get` does; `keys().length` is faster then. */
   readonly size: number
   /**
    * Sets a key. Rejects with `HEARSAY_TOO_LARGE`, `HEARSAY_NO_ROOM`, `HEARSAY_NOT_SHARING`, or `HEARSAY_CLOCK_AHEAD` if
@@ -105,15 +104,15 @@ export interface SharedMap<In, T = In> {
    */
   readonly set: (key: string, value: In, options?: MapWriteOptions) => Promise<Written>
   /**
-   * Deletes a key, if it exists.
+   * Deletes a key, also one whose write has not reached this node yet.
    * @example
    * await flags.delete('sale')
    */
   readonly delete: (key: string, options?: WriteOptions) => Promise<Written>
   /**
-   * Sets a key to the result of a function of its value; undefined writes nothing, and waits for no member. It is no
-   * lock: another node may write at the same time. It does not keep the key's `ttlMs` or `lease`; pass them again.
-   * Rejects with `HEARSAY_CONFIG` if the codec cannot read the value. Stored fields that the schema does not know are kept.
+   * Sets a key to the result of a function of its value, and loses no concurrent update; undefined writes nothing. It
+   * takes a lock on the key, so the function runs later, and only on one side of a partition. It keeps the key's expiry,
+   * this node's `lease`, and the stored fields that the schema does not know.
    * @example
    * await flags.update('sale', (isSale) => !isSale)
    */
@@ -123,13 +122,14 @@ export interface SharedMap<In, T = In> {
     options?: MapWriteOptions,
   ) => Promise<Written>
   /**
-   * The value of a key. Reads memory and never waits.
+   * The value of a key. Reads memory and never waits. Throws `HEARSAY_CONFIG` if the schema or codec cannot read it,
+   * as `values`, `entries` and the loop over `watch` do.
    * @example
    * console.log(flags.get('sale') ?? false) // false
    */
   readonly get: (key: string) => T | undefined
   /**
-   * Whether a key exists, and the codec can read its value.
+   * Whether a key exists. Throws if the schema refuses its value.
    * @example
    * console.log(flags.has('sale')) // false
    */
@@ -186,7 +186,7 @@ export interface SharedMulti<T> {
    */
   readonly set: (key: string, value: T, options?: WriteOptions) => Promise<Written>
   /**
-   * Deletes all values that this node sees.
+   * Deletes all earlier values of a key.
    * @example
    * await titles.delete('page-1')
    */
@@ -256,7 +256,7 @@ export interface SharedCustom<T> {
   readonly watch: (options?: SharedWatchOptions) => AsyncIterableIterator<CustomChange<T>>
 }
 
-/** A change of a key that the application merges. `delete`: it can no longer be read here. */
+/** A change of a key that the application merges. `delete`: it can no longer be merged here. */
 export type CustomChange<T> =
   | { readonly kind: 'set'; readonly key: string; readonly value: T }
   | { readonly kind: 'delete'; readonly key: string }
@@ -276,7 +276,7 @@ export interface SharedSet {
    */
   readonly add: (element: string, options?: WriteOptions) => Promise<Written>
   /**
-   * Removes an element, if it is there.
+   * Removes an element, also one whose `add` has not reached this node yet.
    * @example
    * await blocked.remove('10.0.0.9')
    */

@@ -1,5 +1,5 @@
 // Remembers how the application reads its shared maps. An agent can then refuse a value
-// that the application would take for missing.
+// that the application could not read.
 
 import { codecs } from '../base/codecs.ts'
 import { nameText } from '../base/payload.ts'

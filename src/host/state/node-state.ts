@@ -18,6 +18,7 @@ import type { Clock } from '../base/clock.ts'
 import { codecs } from '../base/codecs.ts'
 import type { MemberChange, Part } from '../base/part.ts'
 import type { JoinGate } from '../messaging/messages/join-gate.ts'
+import type { KeyedWritesParts } from './keyed-writes.ts'
 import { MAP_READERS, READABLE_REQUEST } from './map-readers.ts'
 import { OwnState } from './own-keys.ts'
 import { SharedState } from './shared.ts'
@@ -31,6 +32,7 @@ import type { WatchersParts } from './watchers.ts'
 export interface NodeStateParts
   extends StateAsker,
     CompareParts,
+    KeyedWritesParts,
     WatchersParts,
     Omit<StateReadyParts, 'isFetching' | 'rawMap' | 'whyEnded'> {
   readonly clock: Clock
@@ -84,6 +86,7 @@ export class StateOfNode implements Part {
 
   memberChanged(notice: MemberChange): void {
     this.#own.memberChanged(notice)
+    this.#shared.keyed.newest.membersChanged()
   }
 
   /** Ends all watches. Calls of `ready` that wait for a key reject with `why`. */

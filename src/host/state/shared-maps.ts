@@ -3,7 +3,7 @@
 // them.
 
 import { copyBytes } from '../../core/base/bytes.ts'
-import type { HearsayError, Millis, SharedItem } from '../../core/index.ts'
+import type { Millis, SharedItem, SlotOp } from '../../core/index.ts'
 import type { Codec } from '../api/shared-api.ts'
 import type {
   CustomChange,
@@ -15,124 +15,112 @@ import type {
   SharedCustom,
   SharedMap,
   SharedMulti,
-  Written,
 } from '../api/shared-kinds-api.ts'
 import {
   checkFunction,
   checkKey,
   checkStateOptions,
   checkText,
-  configError,
   readFlag,
-  show,
 } from '../base/arguments.ts'
-import { checkNames } from '../base/option-names.ts'
-import type { WriteKind } from './map-schema.ts'
 import { type SharedParts, SharedSpace, type ValueOf, type View } from './shared-space.ts'
 
 type Keyed<C> = Exclude<C, { kind: 'gap' }>
 
 /** A codec whose schema may transform the values that it reads. */
-export interface MapCodec<In, T> extends Pick<Codec<In>, 'encode'>, Pick<Codec<T>, 'decode'> {
-  /** Only with a schema: the bytes to store in place of the present ones. */
-  overwrite?(present: Uint8Array, value: In, kind: WriteKind): Uint8Array
+export interface MapCodec<In, T> extends Pick<Codec<T>, 'decode'> {
+  encode(value: In, present?: () => Uint8Array | undefined): Uint8Array
+  /** Only with a schema: the bytes of an update of the present ones. */
+  edit?(present: Uint8Array, value: In): Uint8Array
 }
 
 export interface CodedParts<In, T = In> extends SharedParts {
   readonly codec: MapCodec<In, T>
-  /** Takes the error of the codec, for each value that it cannot read. */
-  readonly onUnreadable: (key: string, error: unknown) => void
+  /** Counts a value that the codec cannot read, and returns the error for the caller. */
+  readonly unreadable: (key: string, cause: unknown) => Error
 }
 
-/** A decoded value in a box, because it may be undefined itself. */
-interface Box<T> {
-  readonly value: T
-}
-
-function open<T>(
-  { codec, onUnreadable }: CodedParts<never, T>,
-  key: string,
-  bytes: Uint8Array,
-): Box<T> | undefined {
+/** A value that cannot be read must not look like a missing one, which the application might overwrite. */
+function open<T>({ codec, unreadable }: CodedParts<never, T>, key: string, bytes: Uint8Array): T {
   try {
-    return { value: codec.decode(bytes) }
+    return codec.decode(bytes)
   } catch (error) {
-    onUnreadable(key, error)
-    return undefined
+    throw unreadable(key, error)
   }
 }
-
-/** The result of an update that wrote nothing. */
-const NOTHING_DONE: Written = { acked: 1, needed: 1 }
 
 // ---- the later write wins ---------------------------------------------------------------
 
 export interface MapParts<In, T> extends CodedParts<In, T> {
   /** The codec neither changes nor keeps the bytes that it decodes, so it needs no copy. */
   readonly isBuiltIn: boolean
+  readonly selfName: string
   readonly ttlMs: Millis | undefined
   /** Unix time. */
   readonly unixMs: () => Millis
 }
 
-/** An older `get` has nothing to do with a `set`. */
-const EDIT_WITHIN_MS = 10_000
-
 export function sharedMap<In, T>(parts: MapParts<In, T>, map: string): SharedMap<In, T> {
+  const { codec } = parts
   const space = new SharedSpace(parts, 'register', map)
+  const hasSchema = codec.edit !== undefined
   const entryOf = (key: string, register: ValueOf<'register'>, item: SharedItem) => {
-    const box = open(parts, key, register.value)
-    if (box === undefined) return undefined
     const { writer, writtenMs, counter, expiresMs, lease, slots } = metaOf(register, item)
-    const { value } = box
+    const value = open(parts, key, register.value)
     return Object.freeze({ key, value, writer, writtenMs, counter, expiresMs, lease, slots })
   }
-  /** A `set` that follows the `get` of its key is an edit, as in `set(key, { ...get(key), on })`. */
-  let gotKey: string | undefined
-  let gotMs = 0
-  const followsGet = (key: string) => key === gotKey && parts.unixMs() - gotMs < EDIT_WITHIN_MS
-  const write = (key: string, value: In, options: MapWriteOptions, kind: WriteKind) => {
-    if (key === gotKey) gotKey = undefined
-    return put(parts, space, { key, value, kind }, options)
-  }
-  /** The value of a key that exists and can be decoded. All reads use this, so that they agree. */
-  const read = (key: string) => {
+  const find = (key: string) => {
     checkText('key', key)
-    const bytes = bytesOf(parts, space, key)
-    return bytes && open(parts, key, bytes)
+    return bytesOf(parts, space, key)
   }
-  const boxes = (prefix: string) => space.keys(prefix).flatMap((key) => read(key) ?? [])
+  const values = (prefix = '') => {
+    checkText('prefix', prefix)
+    return space.keys(prefix).flatMap((key) => {
+      const bytes = find(key)
+      return bytes === undefined ? [] : [open(parts, key, bytes)]
+    })
+  }
   return {
     name: map,
     get size() {
-      return boxes('').length
+      return hasSchema ? values().length : space.size
     },
-    values(prefix = '') {
-      checkText('prefix', prefix)
-      return boxes(prefix).map(({ value }) => value)
+    values,
+    async set(key, value, options = {}) {
+      checkKey(key)
+      const present = hasSchema ? () => parts.reads.valueView?.(map, key) : undefined
+      const bytes = codec.encode(value, present)
+      return await space.put(key, setOp(parts, options, bytes), options)
     },
-    set: (key, value, options = {}) =>
-      write(key, value, options, followsGet(key) ? 'set-after-get' : 'set'),
     get(key) {
-      if (parts.codec.overwrite) [gotKey, gotMs] = [key, parts.unixMs()]
-      return read(key)?.value
+      const bytes = find(key)
+      return bytes && open(parts, key, bytes)
     },
     async delete(key, options = {}) {
       checkKey(key)
       return await space.put(key, { lattice: 'register', kind: 'delete' }, options)
     },
     async update(key, next, options = {}) {
+      checkKey(key)
       checkFunction('next', next)
-      checkNames('mapSet', options)
-      const found = read(key)
-      const unread = found === undefined ? space.find(key) : undefined
-      if (unread !== undefined) throw unreadable(map, key, unread.value)
-      const value = next(found?.value)
-      return value === undefined ? NOTHING_DONE : await write(key, value, options, 'update')
+      checkStateOptions(options)
+      readFlag('lease', options)
+      return await space.update(key, options, () => {
+        const present = space.find(key)?.value
+        const value = next(present && open(parts, key, copyBytes(present.value)))
+        if (value === undefined) return undefined
+        const bytes = (present && codec.edit?.(present.value, value)) ?? codec.encode(value)
+        return setOp(parts, options, bytes, present)
+      })
     },
-    has: (key) => read(key) !== undefined,
+    has(key) {
+      const bytes = find(key)
+      if (bytes !== undefined && hasSchema) open(parts, key, bytes)
+      return bytes !== undefined
+    },
     meta(key) {
-      const found = read(key) && space.find(key)
+      checkText('key', key)
+      const found = space.find(key)
       return found && Object.freeze(metaOf(found.value, found.item))
     },
     keys(prefix = '') {
@@ -147,21 +135,21 @@ export function sharedMap<In, T>(parts: MapParts<In, T>, map: string): SharedMap
   }
 }
 
-async function put<In, T>(
-  parts: MapParts<In, T>,
-  space: SharedSpace<'register'>,
-  { key, value, kind }: { readonly key: string; readonly value: In; readonly kind: WriteKind },
+/** An update passes the value that it replaces, and keeps its end, or its lease on this node, unless it names another. */
+function setOp(
+  parts: Pick<MapParts<never, unknown>, 'selfName' | 'ttlMs' | 'unixMs'>,
   options: MapWriteOptions,
-): Promise<Written> {
-  const { codec } = parts
-  checkKey(key)
-  const ttlMs = checkStateOptions(options).ttlMs ?? parts.ttlMs
-  const endsMs = ttlMs === undefined ? undefined : Math.ceil(parts.unixMs() + ttlMs)
-  const lease = readFlag('lease', options)
-  const present = codec.overwrite && bytesOf(parts, space, key)
-  const bytes = (present && codec.overwrite?.(present, value, kind)) ?? codec.encode(value)
-  const op = { lattice: 'register', kind: 'set', value: bytes, endsMs, lease } as const
-  return await space.put(key, op, options)
+  value: Uint8Array,
+  replaced?: ValueOf<'register'>,
+): SlotOp {
+  const givenMs = checkStateOptions(options).ttlMs
+  const isEndKept = givenMs === undefined && replaced?.endsMs !== undefined
+  const ttlMs = givenMs ?? parts.ttlMs
+  const newEndMs = ttlMs === undefined ? undefined : Math.ceil(parts.unixMs() + ttlMs)
+  const hasLease = replaced?.lease === true && replaced.writer.name === parts.selfName
+  const lease = readFlag('lease', options) || (hasLease && options.lease === undefined)
+  const endsMs = isEndKept ? replaced?.endsMs : newEndMs
+  return { lattice: 'register', kind: 'set', value, endsMs, isEndKept, lease }
 }
 
 /** The encoded value of a key. A codec of the application gets a copy. */
@@ -180,17 +168,6 @@ function bytesOf(
   return isBuiltIn ? view : view && copyBytes(view)
 }
 
-/**
- * The error of an update if the codec cannot read the value. The update would otherwise start from
- * nothing, and overwrite a value that others can read.
- */
-function unreadable(map: string, key: string, { writer }: ValueOf<'register'>): HearsayError {
-  const what = `update: the codec of map(${show(map)}) cannot read ${show(key)} as ${writer.name} wrote it`
-  return configError(
-    `${what}; use the codec of ${writer.name}, or set() or delete() to overwrite it`,
-  )
-}
-
 function metaOf(register: ValueOf<'register'>, { slots }: SharedItem): MapMeta {
   const { stamp, writer, endsMs: expiresMs, lease } = register
   const { ms: writtenMs, counter } = stamp
@@ -198,13 +175,10 @@ function metaOf(register: ValueOf<'register'>, { slots }: SharedItem): MapMeta {
 }
 
 function mapView<T>(
-  entryOf: (key: string, value: ValueOf<'register'>, item: SharedItem) => MapEntry<T> | undefined,
+  entryOf: (key: string, value: ValueOf<'register'>, item: SharedItem) => MapEntry<T>,
 ): View<'register', Keyed<MapChange<T>>> {
   return {
-    set(key, value, item) {
-      const entry = entryOf(key, value, item)
-      return entry && { kind: 'set', ...entry }
-    },
+    set: (key, value, item) => ({ kind: 'set', ...entryOf(key, value, item) }),
     gone: (key, kind) => ({ kind, key }),
   }
 }
@@ -215,19 +189,10 @@ export function sharedMulti<T>(parts: CodedParts<T>, map: string): SharedMulti<T
   const { codec } = parts
   const space = new SharedSpace(parts, 'multi', map)
   const valuesOf = (key: string, { values }: ValueOf<'multi'>) =>
-    values.flatMap((bytes) => {
-      const box = open(parts, key, bytes)
-      return box === undefined ? [] : [box.value]
-    })
-  const entryOf = (key: string, value: ValueOf<'multi'>) => {
-    const values = valuesOf(key, value)
-    return values.length === 0 ? undefined : { key, values }
-  }
+    values.map((bytes) => open(parts, key, bytes))
+  const entryOf = (key: string, value: ValueOf<'multi'>) => ({ key, values: valuesOf(key, value) })
   const view: View<'multi', Keyed<MultiChange<T>>> = {
-    set(key, value) {
-      const entry = entryOf(key, value)
-      return entry && { kind: 'set', ...entry }
-    },
+    set: (key, value) => ({ kind: 'set', ...entryOf(key, value) }),
     gone: (key) => ({ kind: 'delete', key }),
   }
   return {
@@ -265,10 +230,7 @@ export function sharedCustom<T>(parts: CustomParts<T>, map: string): SharedCusto
   const { codec, check } = parts
   const space = new SharedSpace(parts, 'custom', map)
   const view: View<'custom', Keyed<CustomChange<T>>> = {
-    set(key, { value: bytes }) {
-      const box = open(parts, key, bytes)
-      return box && { kind: 'set', key, value: box.value }
-    },
+    set: (key, { value }) => ({ kind: 'set', key, value: open(parts, key, value) }),
     gone: (key) => ({ kind: 'delete', key }),
   }
   return {
@@ -282,14 +244,11 @@ export function sharedCustom<T>(parts: CustomParts<T>, map: string): SharedCusto
     get(key) {
       checkText('key', key)
       const found = space.find(key)
-      return found && open(parts, key, found.value.value)?.value
+      return found && open(parts, key, found.value.value)
     },
     entries(prefix = '') {
       checkText('prefix', prefix)
-      return space.list(prefix, (key, { value: bytes }) => {
-        const box = open(parts, key, bytes)
-        return box && { key, value: box.value }
-      })
+      return space.list(prefix, (key, { value }) => ({ key, value: open(parts, key, value) }))
     },
     watch: (options) => space.watch(view, options),
   }

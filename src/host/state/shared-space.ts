@@ -42,6 +42,12 @@ export interface SharedParts {
   readonly watchers: Watchers<KeyChange>
   /** Gives a write to the core; rejects if it fails. */
   readonly write: (write: SharedWrite) => Promise<Written>
+  /** Makes the write that `edit` returns, while no other member updates the key. */
+  readonly update: (
+    place: SlotPlace,
+    options: WriteOptions,
+    edit: () => SharedWrite | undefined,
+  ) => Promise<Written>
 }
 
 /** The values of one kind. */
@@ -49,8 +55,8 @@ export type ValueOf<K extends SlotValue['kind']> = Extract<SlotValue, { kind: K 
 
 /** The form in which a handle reports changes. */
 export interface View<K extends SlotValue['kind'], C> {
-  /** The change for a key that exists; undefined if its value cannot be read. */
-  readonly set: (key: string, value: ValueOf<K>, item: SharedItem) => C | undefined
+  /** The change for a key that exists. Throws if its value cannot be read. */
+  readonly set: (key: string, value: ValueOf<K>, item: SharedItem) => C
   /** The change for a key that is gone. */
   readonly gone: (key: string, kind: 'delete' | 'expire') => C | undefined
 }
@@ -76,6 +82,22 @@ export class SharedSpace<K extends SlotValue['kind']> {
     return this.#parts.write({ map: this.#space.map, key, op, options })
   }
 
+  /** The same for an operation that depends on the present value. */
+  update(key: string, options: WriteOptions, next: () => SlotOp | undefined): Promise<Written> {
+    checkWriteOptions(options)
+    checkNames('mapSet', options)
+    return this.#parts.update({ key, ...this.#space }, options, () => {
+      const op = next()
+      return op && { map: this.name, key, op, options }
+    })
+  }
+
+  /** The number of keys. */
+  get size(): number {
+    this.#parts.checkRead(this.name)
+    return this.#unsortedKeys('').length
+  }
+
   /** A key and its value; undefined if there is none. */
   find(key: string): { readonly item: SharedItem; readonly value: ValueOf<K> } | undefined {
     this.#parts.checkRead(this.name)
@@ -94,14 +116,18 @@ export class SharedSpace<K extends SlotValue['kind']> {
   }
 
   #keys(prefix: string): readonly string[] {
+    return this.#unsortedKeys(prefix).toSorted()
+  }
+
+  #unsortedKeys(prefix: string): readonly string[] {
     const { lattice, map } = this.#space
-    return this.#parts.reads.keys(lattice, map, prefix).toSorted()
+    return this.#parts.reads.keys(lattice, map, prefix)
   }
 
   /** Keys that begin with `prefix`, converted by `see` and sorted by key. */
   list<R>(
     prefix: string,
-    see: (key: string, value: ValueOf<K>, item: SharedItem) => R | undefined,
+    see: (key: string, value: ValueOf<K>, item: SharedItem) => R,
   ): readonly R[] {
     this.#parts.checkRead(this.name)
     const { lattice, map } = this.#space
@@ -110,8 +136,7 @@ export class SharedSpace<K extends SlotValue['kind']> {
       .toSorted((one, other) => (one.key < other.key ? -1 : 1))
       .flatMap((item) => {
         const found = this.#valued(item)
-        const seen = found && see(item.key, found.value, item)
-        return seen === undefined ? [] : [seen]
+        return found === undefined ? [] : [see(item.key, found.value, item)]
       })
   }
 
@@ -136,12 +161,10 @@ export class SharedSpace<K extends SlotValue['kind']> {
   #read<C>(view: View<K, C>, { kind, key }: KeyChange, isInitial: boolean): C | undefined {
     if (kind !== 'set') return view.gone(key, kind)
     const found = this.#find(key)
+    if (found !== undefined) return view.set(key, found.value, found.item)
     // The key may have changed again by now; then that change follows. Values that the application
     // merges are never deleted, so a missing one could not be merged here.
-    if (found === undefined && this.#kind !== 'custom') return undefined
-    const change = found && view.set(key, found.value, found.item)
-    // The reader must not keep the old value, because reads no longer return it.
-    return change ?? (isInitial ? undefined : view.gone(key, 'delete'))
+    return this.#kind === 'custom' && !isInitial ? view.gone(key, 'delete') : undefined
   }
 
   #valued(item: SharedItem | undefined) {

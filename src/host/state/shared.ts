@@ -1,22 +1,22 @@
 // Creates the handles of all shared values of a node, passes changes from the core to them, and
 // passes their writes to the core.
 
-import type { Millis, Notice, StateReads } from '../../core/index.ts'
-import type { Logger } from '../api/node-api.ts'
+import { HearsayError, type Millis, type Notice } from '../../core/index.ts'
 import type { Codec, CustomOptions, MapOptions, SharedValues } from '../api/shared-api.ts'
-import type { Written } from '../api/shared-kinds-api.ts'
 import { checkFunction, checkMapName, checkStateOptions, isObject } from '../base/arguments.ts'
 import type { EffectCalls } from '../base/async/effect-calls.ts'
 import { checkedCodec, codecOf, codecs, isBuiltInCodec } from '../base/codecs.ts'
 import { unreadableText } from '../base/failure.ts'
 import { exactJson } from '../base/json.ts'
 import { checkNames } from '../base/option-names.ts'
+import { show } from '../base/texts.ts'
 import { messageOf } from '../base/thrown.ts'
 import { warnOnce } from '../base/warning-limit.ts'
 import type { JoinGate } from '../messaging/messages/join-gate.ts'
 import { cutText } from '../network/links/slab.ts'
 import type { UnreadableValue } from '../reports/faults/faults.ts'
 import { type LawTrial, type MergeFault, MergeRules } from './custom-merge.ts'
+import { KeyedWrites, type KeyedWritesParts } from './keyed-writes.ts'
 import { MapReaders } from './map-readers.ts'
 import { MapSchema } from './map-schema.ts'
 import {
@@ -26,17 +26,18 @@ import {
   sharedMap,
   sharedMulti,
 } from './shared-maps.ts'
-import { type KeyChange, type SharedParts, type SharedWrite, topicOf } from './shared-space.ts'
+import { type KeyChange, type SharedParts, topicOf } from './shared-space.ts'
 import { sharedCounter, sharedExtreme, sharedFlag, sharedSet } from './shared-values.ts'
 import type { StateAsker } from './state-commands.ts'
 import { Watchers, type WatchersParts } from './watchers.ts'
 
-export interface SharedStateParts extends Pick<StateAsker, 'write' | 'tell'>, WatchersParts {
+export interface SharedStateParts
+  extends Pick<StateAsker, 'tell'>,
+    KeyedWritesParts,
+    WatchersParts {
   readonly gate: Pick<JoinGate, 'checkRead'>
-  readonly reads: StateReads
   readonly unixMs: () => Millis
   readonly effects: EffectCalls
-  readonly logger: Logger
   /** Checks the application's merge functions with the values that they meet. */
   readonly isDevelopment: boolean
 }
@@ -44,6 +45,7 @@ export interface SharedStateParts extends Pick<StateAsker, 'write' | 'tell'>, Wa
 export class SharedState implements SharedValues {
   readonly #parts: SharedStateParts
   readonly watchers: Watchers<KeyChange>
+  readonly keyed: KeyedWrites
   readonly readers = new MapReaders()
   readonly #shared: SharedParts
   readonly #rulesByMap = new Map<string, LawTrial>()
@@ -58,7 +60,9 @@ export class SharedState implements SharedValues {
     this.#parts = parts
     this.watchers = new Watchers(parts)
     const { gate, reads } = parts
-    this.#shared = { checkRead: gate.checkRead, reads, watchers: this.watchers, write: this.#write }
+    this.keyed = new KeyedWrites(parts)
+    const { update, write } = this.keyed
+    this.#shared = { checkRead: gate.checkRead, reads, watchers: this.watchers, update, write }
   }
 
   readonly map: SharedValues['map'] = <In, T>(name: string, options: MapOptions<In, T> = {}) => {
@@ -67,9 +71,12 @@ export class SharedState implements SharedValues {
     checkNames('map', options)
     const codec = this.#mapCodecOf(name, options)
     this.readers.add(name, options.schema ?? codecOf(options.codec).decode, codec.decode)
-    const { unixMs } = this.#parts
+    const { selfName, unixMs } = this.#parts
     const isBuiltIn = isBuiltInCodec(codecOf(options.codec))
-    const map = sharedMap({ isBuiltIn, ttlMs, unixMs, ...this.#coded('map', name, codec) }, name)
+    const map = sharedMap(
+      { isBuiltIn, selfName, ttlMs, unixMs, ...this.#coded('map', name, codec) },
+      name,
+    )
     return this.#parts.effects.followMethods(name, map, 'set', 'delete', 'update')
   }
 
@@ -166,9 +173,6 @@ export class SharedState implements SharedValues {
     return this.#unreadable
   }
 
-  readonly #write = ({ map, key, op, options }: SharedWrite): Promise<Written> =>
-    this.#parts.write({ kind: 'state-put', map, key, op }, options)
-
   #checked<T>(codec: Codec<T> | undefined): Codec<T> {
     return checkedCodec(codecOf(codec))
   }
@@ -188,14 +192,14 @@ export class SharedState implements SharedValues {
     map: string,
     codec: MapCodec<In, T>,
   ): CodedParts<In, T> {
-    const onUnreadable = (key: string, err: unknown) => {
+    const unreadable = (key: string, cause: unknown) => {
       this.#unreadable++
-      this.#parts.faults.countUnreadable({ type, map, key, reason: messageOf(err) })
-      warnOnce(this.#parts.logger, { map, problem: unreadableText(err) }, UNREADABLE, map)
+      this.#parts.faults.countUnreadable({ type, map, key, reason: messageOf(cause) })
+      const text = `${type}(${show(map)}): its schema or codec cannot read ${show(key)} (${unreadableText(cause)}); let all versions accept that value, or overwrite it with set() or delete()`
+      return new HearsayError('HEARSAY_CONFIG', text, { cause, problems: problemsOf(cause) })
     }
-    return { codec, onUnreadable, ...this.#shared }
+    return { codec, unreadable, ...this.#shared }
   }
 }
 
-const UNREADABLE =
-  'the codec of a shared map cannot read a value, which is missing here; give all nodes the same codec and schema'
+const problemsOf = (error: unknown) => (error instanceof HearsayError ? error.problems : [])

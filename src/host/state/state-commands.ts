@@ -179,7 +179,7 @@ export class StateCommands implements StateAsker {
   readonly tell = (command: Command): void => this.#parts.commands.tell(command)
 }
 
-function unconfirmed(text: string): HearsayError {
+export function unconfirmed(text: string): HearsayError {
   return new HearsayError('HEARSAY_TIMEOUT', text, { reason: 'unconfirmed' })
 }
 

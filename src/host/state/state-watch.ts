@@ -21,7 +21,7 @@ export interface StateWatchParts<Change, T> extends Pick<ReadingOptions, 'clock'
   readonly initial: readonly Change[]
   /** Of changes with the same key, only the last one is kept. */
   readonly keyOf: (change: Change) => string
-  /** Builds what the reader gets; undefined if there is nothing to report. */
+  /** Builds what the reader gets; undefined if there is nothing to report. An error ends the watch, and goes to its reader. */
   readonly read: (change: Change, isInitial: boolean) => T | undefined
   /** A part for this watch alone. */
   readonly budget: Budget
@@ -57,8 +57,12 @@ export class StateWatch<Change, T> implements AsyncIterableIterator<T | Gap> {
   push(change: Change): void {
     if (this.#reading.ended) return
     if (this.#reading.isAwaited) {
-      const value = this.#parts.read(change, false)
-      if (value !== undefined) this.#reading.hand(value)
+      try {
+        const value = this.#parts.read(change, false)
+        if (value !== undefined) this.#reading.hand(value)
+      } catch (error) {
+        this.#reading.fail(error)
+      }
       return
     }
     this.#changes.push(this.#parts.keyOf(change), change)
@@ -71,9 +75,13 @@ export class StateWatch<Change, T> implements AsyncIterableIterator<T | Gap> {
   }
 
   next(): Promise<Result<T>> {
-    const value = this.#takeGap() ?? this.#takeInitial() ?? this.#takeChange()
-    this.#count()
-    return this.#reading.next(value)
+    try {
+      const value = this.#takeGap() ?? this.#takeInitial() ?? this.#takeChange()
+      this.#count()
+      return this.#reading.next(value)
+    } catch (error) {
+      return this.return().then(() => Promise.reject(error))
+    }
   }
 
   return(): Promise<Result<T>> {

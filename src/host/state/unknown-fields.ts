@@ -1,5 +1,5 @@
-// Carries the fields that a schema strips from a stored value over to its edited form. During a deployment,
-// a process with the older schema never sees the new fields, so its edit cannot mean to remove them.
+// Carries the fields that a schema strips from a stored value over to its output, or to the result of an update. During
+// a deployment, a process with the older schema does not know the new fields, so its edit cannot mean to remove them.
 
 import {
   type Fields,

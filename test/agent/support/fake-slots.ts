@@ -86,7 +86,6 @@ export class FakeSlots implements Pick<StateReads, 'slot' | 'slots' | 'map' | 'k
       actor: { name, generation: 1 },
       dot: this.#count,
       stamp: { ms: wallMs, counter: this.#count },
-      wallMs,
     })
     if (applied.kind === 'too-large') throw new HearsayError('HEARSAY_TOO_LARGE', 'too large')
     if (applied.kind !== 'slot') return { kind: 'shared', changes: [] }

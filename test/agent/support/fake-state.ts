@@ -8,6 +8,7 @@ import type {
   StateItem,
   StateStats,
 } from '../../../src/core/index.ts'
+import { ipv4, makeConfig } from '../../../src/core/index.ts'
 import type { KeyComparison } from '../../../src/host/api/shared-api.ts'
 import type { NodeState } from '../../../src/host/api/state-api.ts'
 import { EffectCalls } from '../../../src/host/base/async/effect-calls.ts'
@@ -15,7 +16,7 @@ import { realClock } from '../../../src/host/base/clock.ts'
 import { MESSAGE_LIMITS } from '../../../src/host/network/links/limits.ts'
 import { Faults } from '../../../src/host/reports/faults/faults.ts'
 import { guardedLogger } from '../../../src/host/reports/log/logging.ts'
-import { StateOfNode } from '../../../src/host/state/node-state.ts'
+import { type NodeStateParts, StateOfNode } from '../../../src/host/state/node-state.ts'
 import { HearsayError } from '../../../src/index.ts'
 import { ManualClock } from '../../../src/testing/manual-clock.ts'
 import { noState } from '../../host/no-state.ts'
@@ -94,6 +95,13 @@ export class FakeState {
         throw new HearsayError('HEARSAY_TIMEOUT', `${HOLDERS} of ${needed} members hold it`)
       },
       tell: () => {},
+      // Without other members, a delete asks nobody.
+      ...({ links: {}, writes: {} } as Pick<NodeStateParts, 'links' | 'writes'>),
+      config: makeConfig({ name: selfName, advertise: ipv4(127, 0, 0, 1, 7946) }),
+      lock: () => Promise.reject(new Error('a fake state has no locks')),
+      hasLocks: () => false,
+      seesMajority: () => true,
+      whenReady: () => undefined,
       request: () => Promise.reject(new Error('a fake state has no other members')),
       onRequest: () => () => {},
       sync: async ({ peers = 'majority' } = {}) => {

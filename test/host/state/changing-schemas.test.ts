@@ -40,10 +40,8 @@ test('a constant default is stored, and the results of transforms are not', asyn
   const fields = z.object({ n: doubled, at: z.number().default(5) })
   await using rig = await rigWith(fields.transform((all) => ({ sum: all.n + all.at, ...all })))
   await rig.typed.set('k', { n: 1 })
-  expect([rig.raw.get('k'), rig.typed.get('k')]).toEqual([
-    { n: 1, at: 5 },
-    { n: 2, at: 5, sum: 7 },
-  ])
+  expect(rig.raw.get('k')).toEqual({ n: 1, at: 5 })
+  expect(rig.typed.get('k')).toMatchObject({ n: 2, at: 5, sum: 7 })
 })
 
 test.each([
@@ -116,23 +114,27 @@ test.each([
   },
 )
 
-test('a set after the get of its key is an edit, and another set replaces the value with a warning', async () => {
-  await using rig = await rigWith(Item)
-  await rig.raw.set('k', { n: 1, x: 1 })
-  await rig.typed.set('k', { ...Object(rig.typed.get('k')), n: 2 })
-  expect(rig.raw.get('k')).toEqual({ n: 2, x: 1 })
-  await rig.typed.set('k', { n: 3 })
-  expect(rig.raw.get('k')).toEqual({ n: 3 })
-  expect(rig.warn.mock.calls).toEqual([[{ map: 'm' }, expect.stringContaining('update()')]])
+test('reads carry unknown fields, so an edit keeps them, also through JSON', async () => {
+  await using rig = await rigWith(z.object({ items: Items }))
+  await rig.raw.set('k', { items: [{ n: 1, x: 1 }], y: 1 })
+  const edited = JSON.parse(JSON.stringify(rig.typed.values()[0]))
+  edited.items[0].n = 2
+  await rig.typed.set('k', edited)
+  expect(rig.raw.get('k')).toEqual({ items: [{ n: 2, x: 1 }], y: 1 })
 })
 
-test('a set long after the get of its key replaces the value', async () => {
-  await using rig = await rigWith(Item)
-  await rig.raw.set('k', { n: 1, isAdmin: true })
-  rig.typed.get('k')
-  await rig.cluster.run(60_000)
-  await rig.typed.set('k', { n: 2 })
-  expect(rig.raw.get('k')).toEqual({ n: 2 })
+test('a set stores what it is given, whatever was read before', async () => {
+  await using rig = await rigWith(z.object({ n: doubled, m: z.number() }))
+  await rig.raw.set('k', { n: 1, m: 1, isAdmin: true })
+  const { isAdmin, ...rest } = Object(rig.typed.get('k'))
+  await rig.typed.set('k', { n: 2, m: 2, color: 'red' })
+  await rig.typed.set('rest', rest)
+  expect([isAdmin, ...rig.raw.values()]).toEqual([
+    true,
+    { n: 2, m: 2, color: 'red' },
+    { n: 1, m: 1 },
+  ])
+  expect(rig.warn).not.toHaveBeenCalled()
 })
 
 test.each([

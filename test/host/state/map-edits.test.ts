@@ -19,22 +19,42 @@ async function rigWith(schema: StandardSchema, stored?: object) {
   return { warn, typed, raw, [Symbol.asyncDispose]: () => cluster.close() }
 }
 
-test.each([{ mode: 'off' }, { mode: 'off', note: '' }])(
-  'a set of %j, which reads as the present value, is stored after a get too',
-  async (value) => {
-    await using rig = await rigWith(z.object({ mode, note }), { mode: 'beta', newer: 1 })
-    rig.typed.get('k')
-    await rig.typed.set('k', value)
-    expect(rig.raw.get('k')).toEqual({ mode: 'off', note: '', newer: 1 })
-    expect(rig.warn).not.toHaveBeenCalled()
-  },
-)
+test('a set of a new value is stored as given, although it reads as the present one', async () => {
+  await using rig = await rigWith(z.object({ mode, note }), { mode: 'beta', note: '', newer: 1 })
+  rig.typed.get('k')
+  await rig.typed.set('k', { mode: 'off', note: 'stop' })
+  expect(rig.raw.get('k')).toEqual({ mode: 'off', note: 'stop' })
+})
 
-test('a set of the unchanged result of a transform stores it, and warns', async () => {
+test('an edit that only names the fallback stores it', async () => {
+  await using rig = await rigWith(z.object({ mode, note }), { mode: 'beta', note: '', newer: 1 })
+  await rig.typed.set('k', { ...Object(rig.typed.get('k')), mode: 'off' })
+  expect(rig.raw.get('k')).toEqual({ mode: 'off', note: '', newer: 1 })
+})
+
+test('the result of a transform keeps its stored form, whenever and wherever it is written', async () => {
   await using rig = await rigWith(z.object({ time: seconds }), { time: 30 })
-  await rig.typed.set('k', rig.typed.get('k'))
-  expect(rig.raw.get('k')).toEqual({ time: 30_000 })
-  expect(rig.warn.mock.calls).toEqual([[{ map: 'm' }, expect.stringContaining('a second time')]])
+  const [read] = rig.typed.values()
+  await rig.typed.set('k', { time: 5 })
+  await rig.typed.set('same', read)
+  await rig.typed.set('spread', { ...Object(read) })
+  await rig.typed.update('spread', (old) => old)
+  expect(rig.raw.values()).toEqual([{ time: 5 }, { time: 30 }, { time: 30 }])
+})
+
+test('a read without a transform carries nothing else, and its date can be written back', async () => {
+  const at = '2030-01-01T00:00:00.000Z'
+  const date = z.string().transform((text) => new Date(text))
+  await using rig = await rigWith(z.object({ at: date, note }), { at })
+  expect(rig.typed.get('k')).toStrictEqual({ at: new Date(at), note: '' })
+  await rig.typed.set('k', { ...Object(rig.typed.get('k')), note: 'a' })
+  expect(rig.raw.get('k')).toEqual({ at, note: 'a' })
+})
+
+test('the items of a list keep their stored form in a longer list', async () => {
+  await using rig = await rigWith(z.array(z.object({ time: seconds })), [{ time: 1 }])
+  await rig.typed.set('k', [...Object(rig.typed.get('k')), { time: 2 }])
+  expect(rig.raw.get('k')).toEqual([{ time: 1 }, { time: 2 }])
 })
 
 test.each([

@@ -51,9 +51,9 @@ test.each(['', 'ok', 'größe', '\ufeff', LONG, `${LONG}✓`])('the text %j retu
   }
 })
 
-test('a short value that is no UTF-8 counts as missing', async () => {
+test('a short value that is no UTF-8 makes get throw', async () => {
   await using cluster = await simCluster({ nodes: 1, options: { logger: false } })
   const { state } = cluster.node('n1')
   await state.map('notes', { codec: codecs.bytes() }).set('k', Uint8Array.of(97, 0xc3))
-  expect(state.map('notes', { codec: codecs.text() }).has('k')).toBe(false)
+  expect(() => state.map('notes', { codec: codecs.text() }).get('k')).toThrow('cannot read')
 })

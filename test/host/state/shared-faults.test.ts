@@ -56,7 +56,7 @@ test('a check that throws is in the log, and calls the value none', async () => 
   await cluster.close()
 })
 
-test('a codec that cannot read is in the log once a map, however often it is asked', async () => {
+test('a codec that cannot read gives its error to the reader, and is counted', async () => {
   const { cluster, writer, reader, faults } = await pair(73)
   const error = new Error('unknown format')
   const codec = {
@@ -67,10 +67,11 @@ test('a codec that cannot read is in the log once a map, however often it is ask
   }
   await writer.map('notes').set('k', 1)
   await cluster.run(1000)
-  for (let i = 0; i < 5; i++) expect(reader.map('notes', { codec }).get('k')).toBeUndefined()
-  expect(faults()).toMatchObject([
-    { level: 'warn', fields: { map: 'notes', problem: 'the codec threw Error' } },
-  ])
+  for (let i = 0; i < 5; i++)
+    expect(() => reader.map('notes', { codec }).get('k')).toThrow(
+      expect.objectContaining({ cause: error }),
+    )
+  expect(faults()).toEqual([])
   expect(cluster.node('n2').metrics().state_unreadable_total).toBe(5)
   await cluster.close()
 })

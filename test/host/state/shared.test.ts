@@ -121,7 +121,7 @@ describe('a map', () => {
     expect(told).toEqual(['set a/2', 'delete a/1', 'expire a/3'])
   })
 
-  test('takes any codec; what cannot be read by it is not there, and counted', async () => {
+  test('takes any codec; what cannot be read by it throws, and is counted', async () => {
     await using cluster = await simCluster({ nodes: 2, seed: 45 })
     const text = cluster.node('n1').state.map('notes', { codec: codecs.text() })
     const raw = cluster.node('n1').state.map('raw', { codec: codecs.bytes() })
@@ -133,11 +133,11 @@ describe('a map', () => {
     expect(other.state.map('raw', { codec: codecs.bytes() }).get('k')).toEqual(
       Uint8Array.of(0xff, 0),
     )
-    expect(other.state.map('notes').get('k')).toBeUndefined()
+    expect(() => other.state.map('notes').get('k')).toThrow('cannot read')
     expect(other.metrics().state_unreadable_total).toBe(1)
   })
 
-  test('tells a watch that a key is gone where its new value cannot be read', async () => {
+  test('ends a watch with an error where a new value cannot be read', async () => {
     await using cluster = await simCluster({ nodes: 2, seed: 58 })
     const [one, two] = [cluster.node('n1').state, cluster.node('n2').state]
     const raw = codecs.bytes()
@@ -146,8 +146,7 @@ describe('a map', () => {
     const follow = async (changes: AsyncIterable<Told>) => {
       for await (const { kind, value, values } of changes) told.push([kind, value ?? values])
     }
-    void follow(one.map('m').watch())
-    void follow(one.multi('m').watch())
+    const ends = Promise.allSettled([one.map('m').watch(), one.multi('m').watch()].map(follow))
     await two.map('m').set('k', 1)
     await two.multi('m').set('k', 2)
     await cluster.run(1000)
@@ -157,30 +156,25 @@ describe('a map', () => {
     expect(told.splice(0)).toEqual([
       ['set', 1],
       ['set', [2]],
-      ['delete', undefined],
-      ['delete', undefined],
     ])
-    expect([one.multi('m').get('k'), one.multi('m').entries()]).toEqual([[], []])
-    await two.map('m').set('k', 3)
-    await cluster.run(1000)
-    expect(told).toEqual([['set', 3]])
+    const refused = { reason: { code: 'HEARSAY_CONFIG' } }
+    expect(await ends).toMatchObject([refused, refused])
+    await expect(follow(one.map('m').watch({ initial: true }))).rejects.toThrow('cannot read')
+    expect(() => one.multi('m').get('k')).toThrow('cannot read')
   })
 
-  test('has no door by which a key is there that cannot be read', async () => {
+  test('lets no key that cannot be read pass for a missing one', async () => {
     await using cluster = await simCluster({ nodes: 2, seed: 59 })
     const numbers = cluster.node('n1').state.map<number>('m')
     const texts = cluster.node('n2').state.map('m', { codec: codecs.text() })
     await texts.set('k', 'no {json}')
     await cluster.run(1000)
-    expect([numbers.get('k'), numbers.has('k'), numbers.meta('k'), numbers.entries()]).toEqual([
-      undefined,
-      false,
-      undefined,
-      [],
-    ])
+    for (const read of [() => numbers.get('k'), numbers.entries, numbers.values])
+      expect(() => read()).toThrow('cannot read')
+    expect([numbers.has('k'), numbers.size, numbers.meta('k')?.writer]).toEqual([true, 1, 'n2'])
     await expect(numbers.update('k', (value = 0) => value + 1)).rejects.toMatchObject({
       code: 'HEARSAY_CONFIG',
-      message: expect.stringMatching(/map\("m"\) cannot read "k" as n2 wrote it.*set\(\)/),
+      message: expect.stringMatching(/map\("m"\).* cannot read "k".*set\(\)/),
     })
     await cluster.run(1000)
     expect(texts.get('k')).toBe('no {json}')

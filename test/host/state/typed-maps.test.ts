@@ -26,18 +26,21 @@ test('a write that would not pass the schema after JSON is refused', async () =>
   expect(seen.keys()).toEqual([])
 })
 
-test('a value of another node that the schema refuses counts as missing', async () => {
+test('a value of another node that the schema refuses makes the reads throw', async () => {
   await using cluster = await simCluster({ nodes: 2, options: { logger: false } })
   const untyped = cluster.node('n2').state.map('tenants')
   await untyped.set('acme', { seats: 3 })
   await untyped.set('bad', { seats: null })
   await cluster.run(1000)
   const tenants = cluster.node('n1').state.map('tenants', { schema: Tenant })
-  expect([tenants.size, tenants.has('bad'), tenants.values()]).toEqual([1, false, [{ seats: 3 }]])
+  const reads = [() => tenants.get('bad'), () => tenants.has('bad'), () => tenants.size]
+  for (const read of [...reads, tenants.values, tenants.entries])
+    expect(() => read()).toThrow(/cannot read "bad".*seats/)
+  expect([tenants.keys(), tenants.get('acme')]).toEqual([['acme', 'bad'], { seats: 3 }])
   await expect(tenants.update('bad', () => ({ seats: 1 }))).rejects.toThrow('cannot read')
 })
 
-test('a transform applies once, and stripped fields are not stored', async () => {
+test('a transform applies once, and unknown fields are stored', async () => {
   await using cluster = await simCluster({ nodes: 1 })
   const { state } = cluster.node('n1')
   const schema = v.object({ n: v.pipe(v.string(), v.transform(Number)) })
@@ -46,8 +49,11 @@ test('a transform applies once, and stripped fields are not stored', async () =>
   await counts.set('k', { n: '1', secret: 's' } as { n: string })
   await counts.update('k', (old) => ({ n: String((old?.n ?? 0) + 1) }))
   await counts.set('other', { n: '7', secret: 's' } as { n: string })
-  expect(counts.values()).toEqual([{ n: 2 }, { n: 7 }])
-  expect(state.map('counts').values()).toEqual([{ n: '2' }, { n: '7' }])
+  expect(counts.values().map(({ n }) => n)).toEqual([2, 7])
+  expect(state.map('counts').values()).toEqual([
+    { n: '2', secret: 's' },
+    { n: '7', secret: 's' },
+  ])
 })
 
 test('a schema works with a codec, and anything else in its place is refused', async () => {

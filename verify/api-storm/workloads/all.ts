@@ -14,6 +14,7 @@ import {
   WITHOUT_CALLS,
 } from '../plan.ts'
 import type { MakeWorkload } from '../world.ts'
+import { causality } from './causality.ts'
 import { channels } from './channels.ts'
 import { contention } from './contention.ts'
 import { copies } from './copies.ts'
@@ -70,12 +71,14 @@ export const WORKLOADS: Readonly<Record<string, MakeWorkload>> = {
   'slow-member': slowMember,
   histories,
   handovers,
+  causality,
 }
 
 const OF_JOBS = ['jobs', 'singletons', 'locks', 'owners', 'limits', 'quorums', 'handles']
 const OF_DEPLOYMENTS = ['starts', 'handlers', 'long-runs', 'schedules', 'contention']
 const USUAL = Object.keys(WORKLOADS).filter(
-  (name) => ![...OF_DEPLOYMENTS, 'slow-member', 'histories', 'handovers'].includes(name),
+  (name) =>
+    ![...OF_DEPLOYMENTS, 'slow-member', 'histories', 'handovers', 'causality'].includes(name),
 )
 
 /** The smaller groups have storms of their own, because steady traffic hides faults of idle connections. */
@@ -95,6 +98,7 @@ const GROUPS = {
     ['histories', 'jobs', 'singletons', 'locks', 'channels', 'limits'],
   ],
   deployments: [drawDeployment, [...OF_DEPLOYMENTS, 'jobs', 'singletons']],
+  causality: [drawSmallPlan, ['causality']],
   'slow-start': [drawSlowStart, ['starts']],
   'failed-start': [drawFailedStart, ['starts']],
 } as const
@@ -122,7 +126,7 @@ export function groupsOf(seed: number): readonly Group[] {
   const beside = seed % 8 === 1 ? 'slow-member' : undefined
   const start = seed % 4 === 0 ? 'slow-start' : seed % 4 === 2 ? 'failed-start' : undefined
   const history = Math.floor(seed / 2) % 2 === 0 ? 'histories' : 'mixed-histories'
-  return ([first, second, rare, beside, start, 'council', history] as const).filter(
+  return ([first, second, rare, beside, start, 'council', 'causality', history] as const).filter(
     (group) => group !== undefined,
   )
 }

@@ -82,6 +82,8 @@ export type SlotOp =
       readonly value: Uint8Array
       /** The Unix time at which it expires, by the wall clock of this machine. */
       readonly endsMs?: number | undefined
+      /** That time is the end of the present value, so it is already by the clock that members agree on. */
+      readonly isEndKept?: boolean | undefined
       /** Readers see it only while this process run goes on. */
       readonly lease?: boolean | undefined
     }
@@ -107,7 +109,6 @@ export interface SlotContext {
   readonly dot: number
   /** Above every stamp given or received. Only registers use it. */
   readonly stamp: Stamp
-  readonly wallMs: number
 }
 
 /** The result of an operation on this node's slot. */

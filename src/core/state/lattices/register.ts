@@ -11,7 +11,7 @@ import { readVarint, writeVarint } from '../../base/varint.ts'
 import { NAME_BYTES_MAX } from '../../wire/limits.ts'
 import { SLOT_BYTES_MAX } from '../../wire/state-limits.ts'
 import { compareActors, readActor, writeActor } from './actors.ts'
-import { compareStamps, DRIFT_MAX_MS, STAMP_MS_MAX, type Stamp } from './clock.ts'
+import { compareStamps, STAMP_MS_MAX, type Stamp } from './clock.ts'
 import { compareBytes } from './form.ts'
 import type { Actor, Lattice, SlotContext, SlotOp } from './lattice.ts'
 
@@ -200,17 +200,12 @@ export function withEnd(bytes: Uint8Array, endsMs: number): Uint8Array {
   return state === undefined ? bytes : encode({ ...state, endsMs })
 }
 
-/** Returns this node's new slot; undefined if nothing changes. */
+/** Returns this node's new slot. A key that is missing here is deleted too, since its write may be on its way. */
 export function applyToRegister(
   op: Extract<SlotOp, { lattice: 'register' }>,
-  { joined, actor, stamp, wallMs }: SlotContext,
-): Uint8Array | undefined {
-  const head = { stamp, writer: actor }
-  if (op.kind === 'set') {
-    const { endsMs, lease = false, value } = op
-    return encode({ kind: 'set', ...head, endsMs, lease, value })
-  }
-  // An expired value must still be deleted: members with a slower clock may read it.
-  const isGone = joined === undefined || register.isTombstone(joined, wallMs - DRIFT_MAX_MS)
-  return isGone ? undefined : encodeDeletion(head)
+  { actor: writer, stamp }: SlotContext,
+): Uint8Array {
+  if (op.kind === 'delete') return encodeDeletion({ stamp, writer })
+  const { endsMs, lease = false, value } = op
+  return encode({ kind: 'set', stamp, writer, endsMs, lease, value })
 }

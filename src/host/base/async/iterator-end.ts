@@ -27,7 +27,7 @@ export interface ReadingOptions {
 
 export class Reading<T> {
   readonly #options: ReadingOptions
-  readonly #readers: ((result: IteratorResult<T, undefined>) => void)[] = []
+  readonly #readers: ((result: IteratorResult<T, undefined> | Promise<never>) => void)[] = []
   #ended = false
   readonly #slice = new Slice()
   /** Until when stored values may be read in this iteration of the event loop. */
@@ -59,6 +59,12 @@ export class Reading<T> {
     this.#endWork ??= this.#open?.begin()
     reader({ done: false, value })
     return true
+  }
+
+  /** Rejects the reader that has waited longest, and ends the stream. */
+  fail(error: unknown): void {
+    this.#readers.shift()?.(Promise.reject(error))
+    this.end()
   }
 
   /** Answers a reader with a stored value, or lets it wait. */

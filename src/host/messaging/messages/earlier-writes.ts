@@ -11,6 +11,7 @@ import { decodeMarks, encodeMarks } from '../../../core/wire/index.ts'
 import type { Logger } from '../../api/node-api.ts'
 import type { Commands } from '../../base/async/commands.ts'
 import type { Clock } from '../../base/clock.ts'
+import { fieldsOf, numberOf, textOf } from '../../base/fields.ts'
 import { warnEachMinute } from '../../base/warning-limit.ts'
 import type { Parcel } from '../../network/links/parcel.ts'
 import type { Faults } from '../../reports/faults/faults.ts'
@@ -154,6 +155,19 @@ export class EarlierWrites {
     if ((await this.arrival(mark, from, WAIT_MS)) !== 'here')
       this.#overdueByFeed.set(feedOf(mark), mark)
     if (!this.reads.holds(mark)) this.reportStale(mark.name)
+  }
+}
+
+/** Reads a mark in the JSON of another member. Throws if it is wrong. */
+export function readMark(value: unknown): WriteMark {
+  const { name, channel, generation, version } = fieldsOf(value)
+  const count = (number: unknown, max = Number.MAX_SAFE_INTEGER) =>
+    Math.floor(numberOf(number, 0, max))
+  return {
+    name: textOf(name),
+    channel: count(channel, 1),
+    generation: count(generation),
+    version: count(version),
   }
 }
 

@@ -18,13 +18,16 @@ export class FillingCodec {
   /** The codec without the schema. */
   readonly codec: Codec<unknown>
   readonly #defaults: KnownDefaults
+  readonly #keepsUnknownFields: boolean
   readonly #warn: (text: string) => void
 
   constructor(
     schema: StandardSchema,
     codec: Codec<unknown> | undefined,
     warn: (text: string) => void,
+    { keepsUnknownFields = false } = {},
   ) {
+    this.#keepsUnknownFields = keepsUnknownFields
     this.schema = new SchemaCodec(schema, codec)
     const given = checkedCodec(codecOf(codec))
     // A codec of the application may reuse its buffer, or change the bytes that it decodes.
@@ -41,7 +44,7 @@ export class FillingCodec {
   /** Unless `mayFailAfterJson`, it also throws if the schema would refuse what its readers get. */
   encode(value: unknown, mayFailAfterJson = false): Uint8Array {
     const output = this.schema.validate(value)
-    const input = this.schema.known(value, output)
+    const input = this.#keepsUnknownFields ? value : this.schema.known(value, output)
     const bytes = this.codec.encode(input)
     if (!mayFailAfterJson) this.schema.checkAfterJson(input, bytes)
     if (looksSame(input, output)) return bytes

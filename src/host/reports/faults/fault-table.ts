@@ -154,7 +154,7 @@ const counted = {
   },
   unreadable: {
     says: 'a schema or codec could not read a shared value',
-    fix: 'give all members compatible schemas; the log of that member has the error',
+    fix: 'give all members compatible schemas; the read has thrown the error',
     metrics: ['state_unreadable_total'],
     alerts: [LASTING],
     page: 'troubleshooting/values.md',

@@ -13,6 +13,7 @@ import { checkFunction, checkName, checkText } from '../../base/arguments.ts'
 import { type BindContext, Listeners } from '../../base/async/listeners.ts'
 import type { Clock } from '../../base/clock.ts'
 import { codecs } from '../../base/codecs.ts'
+import { payloadText } from '../../base/payload.ts'
 import { warnOnce } from '../../base/warning-limit.ts'
 import type { Hub } from '../../messaging/events/hub.ts'
 import type { JoinGate } from '../../messaging/messages/join-gate.ts'
@@ -25,6 +26,8 @@ import { RoomListeners } from './room-listeners.ts'
 import { Roster } from './roster.ts'
 
 /** The core gives this map a room of its own (core/state/room.ts). */
+/** A page that is no text counts as empty. It must not end the watch. */
+const PAGE_CODEC = { encode: codecs.text().encode, decode: payloadText }
 const MAP = 'hearsay.presence'
 
 interface PresenceParts {
@@ -64,7 +67,7 @@ class Rooms {
     const { clock, logger, hub, bindContext } = parts
     const onError = (error: unknown) => hub.countError(error, 'presence')
     this.#parts = parts
-    this.#map = parts.state.state.map(MAP, { codec: codecs.text() })
+    this.#map = parts.state.state.map(MAP, { codec: PAGE_CODEC })
     this.#pages = new OwnPages(clock.seed().toString(36))
     this.#writer = new PageWriter({ clock, logger, map: this.#map })
     this.#listeners = new RoomListeners(new Listeners({ clock, onError, bindContext }))

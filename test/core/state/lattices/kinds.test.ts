@@ -27,7 +27,7 @@ function writer(kind: LatticeKind, name: string) {
       const stamp = { ms: 1000, counter: 0 }
       const actor = { name, generation: 1 }
       const applied = applyOp(lattice, op, {
-        ...{ own, joined, actor, dot: 1, stamp, wallMs: 0 },
+        ...{ own, joined, actor, dot: 1, stamp },
         ...context,
       })
       if (applied.kind !== 'slot') return applied.kind
@@ -83,24 +83,17 @@ describe('a register', () => {
     expect(b.read()).toEqual(a.read())
   })
 
-  test('reads as missing after a deletion, and deleting it again is no write', () => {
+  test('reads as missing after a deletion', () => {
     const a = writer('register', 'a')
-    expect(a.do(remove)).toBe('same')
     a.do(set(bytes(1)))
     expect(a.isTombstone()).toBe(false)
     expect(a.do(remove, { stamp: { ms: 1001, counter: 0 } })).toBe('slot')
     expect(a.read()).toBeUndefined()
     expect(a.isTombstone()).toBe(true)
-    expect(a.do(remove)).toBe('same')
   })
 
-  test('can be deleted up to a minute after it expired, since other clocks may be slower', () => {
-    const a = writer('register', 'a')
-    a.do(set(bytes(1), 100_000))
-    const removedAt = (wallMs: number) => a.do(remove, { wallMs, stamp: { ms: 2000, counter: 0 } })
-    expect(removedAt(160_000)).toBe('same')
-    expect(removedAt(159_999)).toBe('slot')
-    expect(a.read(0)).toBeUndefined()
+  test('is deleted where it is missing, since its write may be on its way', () => {
+    expect(writer('register', 'a').do(remove)).toBe('slot')
   })
 
   test('reads as missing once it has expired', () => {
@@ -355,7 +348,7 @@ describe('a custom value', () => {
   function slotOf(lattices: Lattices, value: Uint8Array): Uint8Array {
     const actor = { name: 'a', generation: 1 }
     const stamp = { ms: 1, counter: 0 }
-    const context = { joined: undefined, own: undefined, actor, dot: 1, stamp, wallMs: 0 }
+    const context = { joined: undefined, own: undefined, actor, dot: 1, stamp }
     const applied = applyOp(lattices.of('custom', 'm'), offer(value), context)
     if (applied.kind !== 'slot') throw new Error(applied.kind)
     return applied.bytes

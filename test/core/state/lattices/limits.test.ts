@@ -134,7 +134,6 @@ describe('a write', () => {
     actor: { name: 'z', generation: 1 },
     dot: 1,
     stamp: { ms: 1, counter: 0 },
-    wallMs: 0,
   }
 
   const nothing = { own: undefined, joined: undefined }
@@ -153,7 +152,6 @@ describe('a write', () => {
           actor,
           stamp,
           dot: generation,
-          wallMs: 0,
         })
       }
       expect(applied(65_536).kind).toBe('slot')

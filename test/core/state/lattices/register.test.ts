@@ -25,7 +25,7 @@ test('a view of the value has what was written, until it expires', () => {
   fc.assert(
     fc.property(write, fc.nat(400), ({ name, generation, stamp, ...op }, wallMs) => {
       const actor = { name, generation }
-      const context = { joined: undefined, own: undefined, actor, dot: 1, stamp, wallMs }
+      const context = { joined: undefined, own: undefined, actor, dot: 1, stamp }
       const slot = applyToRegister({ lattice: 'register', kind: 'set', ...op }, context)
       const isOver = op.endsMs !== undefined && op.endsMs <= wallMs
       expect(slot && register.isSlot(slot)).toBe(true)

@@ -123,8 +123,7 @@ export class World {
     if (stamp === undefined) throw new Error('the clock ran ahead')
     const actor = { name: `node-${at}`, generation: 1 }
     const context = { joined: this.joined(at), own: this.#held[at]?.[at], actor, stamp }
-    const { wallMs } = this
-    const applied = applyOp(this.lattice, op, { ...context, dot: ++this.#dot, wallMs })
+    const applied = applyOp(this.lattice, op, { ...context, dot: ++this.#dot })
     const slots = this.#held[at]
     if (applied.kind === 'slot' && slots !== undefined) slots[at] = applied.bytes
   }

@@ -10,7 +10,7 @@ import { BoundedMap } from '../../../../core/base/bounded-map.ts'
 import type { WriteMark } from '../../../../core/index.ts'
 import { fieldsOf, listOf, numberOf, textOf } from '../../../base/fields.ts'
 import { hashOf } from '../../../base/rendezvous.ts'
-import { feedOf } from '../../../messaging/messages/earlier-writes.ts'
+import { feedOf, readMark } from '../../../messaging/messages/earlier-writes.ts'
 import { readCount } from '../../council/messages.ts'
 
 const BUCKETS = 64
@@ -136,15 +136,9 @@ export function readTraces(value: unknown): readonly Trace[] | undefined {
 }
 
 export function readTrace(value: unknown): Trace {
-  const { name, token, isSettled, channel, generation, version } = fieldsOf(value)
-  if (token !== undefined)
-    return { name: textOf(name), token: readCount(token), isSettled: isSettled === true }
-  return {
-    name: textOf(name),
-    channel: Math.floor(numberOf(channel, 0, 1)),
-    generation: readCount(generation),
-    version: readCount(version),
-  }
+  const { name, token, isSettled } = fieldsOf(value)
+  if (token === undefined) return readMark(value)
+  return { name: textOf(name), token: readCount(token), isSettled: isSettled === true }
 }
 
 export const readBucket = (value: unknown): number => Math.floor(numberOf(value, 0, BUCKETS - 1))

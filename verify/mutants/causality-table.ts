@@ -1,0 +1,56 @@
+// Defects by which something that follows a write misses it. The workload `causality` must find each.
+
+import type { Mutant, Patch } from './mutant.ts'
+
+type Row = Pick<Mutant, 'name' | 'defect' | 'aim'> & Patch
+
+const CALM: NonNullable<Mutant['situation']> = { workloads: ['causality'], faults: [] }
+
+const rows: readonly Row[] = [
+  {
+    name: 'link-ignores-marks',
+    defect: 'delivers the messages behind a write mark at once',
+    aim: 'order',
+    file: 'host/network/links/inbox.ts',
+    find: 'if (wait !== undefined) this.#pauseFor(wait)',
+    replace: '',
+  },
+  {
+    name: 'event-has-no-marks',
+    defect: 'sends events without the marks of their author',
+    aim: 'order',
+    file: 'core/events/user-events.ts',
+    find: 'written.length > 0',
+    replace: 'false',
+  },
+  {
+    name: 'release-has-no-marks',
+    defect: 'releases a lock without the marks of its holder',
+    aim: 'order',
+    file: 'host/coordination/leases/caller/run.ts',
+    find: 'hasWon ? this.traces() : undefined',
+    replace: 'undefined',
+  },
+  {
+    name: 'update-takes-no-lock',
+    defect: 'updates a key while other members do',
+    aim: 'delivery',
+    file: 'host/state/keyed-writes.ts',
+    find: 'if (hasLocks()) return',
+    replace: 'if (false) return',
+  },
+  {
+    name: 'delete-is-not-repeated',
+    defect: 'removes only the writes that had arrived at the call',
+    aim: 'order',
+    file: 'host/state/keyed-writes.ts',
+    find: 'isLast && hasSurvivor(',
+    replace: 'false && hasSurvivor(',
+  },
+]
+
+export const causalityMutants: readonly Mutant[] = rows.map(({ file, find, replace, ...row }) => ({
+  situation: CALM,
+  ...row,
+  patches: [{ file, find, replace }],
+}))
