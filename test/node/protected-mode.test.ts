@@ -109,16 +109,21 @@ describe('on the ports of localhost', () => {
     expect(await node.ready()).toEqual({ size: 1, alone: true })
   })
 
-  test('a node does not start beside another key of its label', async () => {
-    const lines: string[] = []
-    await create({ ...local, label: 'project-c', keyring: [KEY] })
-    const logger = loggerInto(lines)
-    const node = await create({ ...local, label: 'project-c', logger, waitUntilReady: false })
-    await expect
-      .poll(() => lines.join(), { timeout: 10_000 })
-      .toContain('compare label and keyring')
-    await expect(node.ready({ timeoutMs: 10 })).rejects.toThrow('its key differs')
-  })
+  test.each<NodeOptions>([{ keyring: [KEY] }, { plaintext: true }])(
+    'a node does not start beside its label with %j, and names the next steps',
+    async (other) => {
+      const lines: string[] = []
+      await create({ ...local, label: 'project-c', ...other })
+      const logger = loggerInto(lines)
+      const node = await create({ ...local, label: 'project-c', logger, waitUntilReady: false })
+      await expect
+        .poll(() => lines.join(), { timeout: 10_000 })
+        .toContain('compare label and keyring')
+      await expect(node.ready({ timeoutMs: 10 })).rejects.toThrow(
+        /its key differs.*keyring.*plaintext: true/,
+      )
+    },
+  )
 })
 
 describe('the automatic key', () => {

@@ -55,8 +55,8 @@ const BLOCKED =
   'a seed accepts connections but does not answer, so this node begins no second cluster; resume or stop that process'
 const REJECTED =
   'a seed runs, but cannot be joined; this node keeps trying; if that lasts, compare label and keyring'
-const IN_PLAINTEXT =
-  'it has this label and no key, as with plaintext or release 0.10.0; set plaintext: true (--plaintext) to join it, or stop it first'
+const AUTOMATIC_KEY =
+  'this node has the automatic key, so give it the keyring of that process, plaintext: true (--plaintext) if that has none, or another label'
 const OTHER_CLUSTER =
   'a seed runs, but cannot be joined, so there may be two clusters; compare label and keyring, or remove the seed'
 const BESIDE_OTHERS =
@@ -236,10 +236,10 @@ export class Joining implements Part {
     return rejections.filter((_, at) => verdicts[at])
   }
 
-  /** Only a process without a key answers a stream that it cannot read. */
+  /** The user of the automatic key has chosen no key, so a rejection needs its own next step. */
   #explained(failure: JoinFailure): JoinFailure {
-    const isPlaintext = this.#parts.hasAutomaticKey === true && failure.reason === 'key'
-    return isPlaintext ? { ...failure, detail: IN_PLAINTEXT } : failure
+    if (this.#parts.hasAutomaticKey !== true || failure.reason !== 'silent') return failure
+    return { ...failure, detail: `${failure.detail}; ${AUTOMATIC_KEY}` }
   }
 
   #judge(round: SeedRound): void {
