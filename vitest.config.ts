@@ -33,7 +33,8 @@ const ISOLATED = [
   'test/node/{async-context,disk-systems,system-errors}.test.ts',
 ]
 /** The tests of adapters whose result depends on the versions of the packages. */
-const BY_VERSION = '{limits,next-servers,originals,planned-time,schedulers,warnings}'
+const BY_VERSION =
+  '{limits,next-servers,originals,planned-time,refused-schedules,schedulers,warnings}'
 const BUILDS = 'test/interop/support/builds.ts'
 const ONE_BY_ONE = { fileParallelism: false }
 

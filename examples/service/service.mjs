@@ -32,7 +32,7 @@ export async function serve(signal) {
     // Each process runs the tool, since only the database knows which steps it has.
     await node.lock('migrate', migrate, { timeoutMs: 3_600_000, signal })
 
-    const report = runOnce(node, 'report', makeReport, { takeOver: true, withSignal: true })
+    const report = runOnce(node, 'report', makeReport, { withSignal: true })
     // The node logs an error of the job. Without `catch`, that error would also end the process.
     schedule = new Cron(REPORT_AT, { timezone: 'UTC', catch: true }, report)
     await once(server.listen(Number(PORT), HOST), 'listening')

@@ -8,18 +8,18 @@ import { checkCount, checkFunction, checkText, readFlag } from '../host/base/arg
 import { ofProcess } from '../host/base/copies.ts'
 import { checkNames } from '../host/base/option-names.ts'
 import { checkNode } from '../host/base/texts.ts'
+import { codeOf } from '../host/base/thrown.ts'
 import { checkLease } from '../host/coordination/checks.ts'
 import { openRunsOf } from '../host/coordination/schedules/open-runs.ts'
-import { checkTask } from './once/coordinated-tasks.ts'
+import { refusalOf } from './once/coordinated-tasks.ts'
 import { type Start, storedName } from './once/job-run.ts'
+import { checkJobName, guardRegistry, intervalError, isMounting } from './once/nest-checks.ts'
 import { fireWatched, watchLogger } from './once/nest-errors.ts'
-import { checkJobName } from './once/nest-names.ts'
 import type { CronJobsOptions, ScheduledRun, ScheduleOptions } from './once/options.ts'
 import { grantPermit, takePermit } from './once/permits.ts'
 import { ScheduledJob } from './once/scheduled-job.ts'
 import { type CronJob, checkCronVersion } from './once/schedules.ts'
 import { checkAppVersion } from './versions.ts'
-import { warn } from './warn.ts'
 
 export type { JobHistory, JobRun } from '../host/api/history-api.ts'
 export type { CronJobsOptions, ScheduledRun, ScheduleOptions } from './once/options.ts'
@@ -44,11 +44,13 @@ export interface RegisteredJob extends CronJob {
 export interface CronRegistry {
   readonly getCronJobs: () => ReadonlyMap<string, RegisteredJob>
   addCronJob?(name: string, job: RegisteredJob): void
+  getIntervals?(): readonly string[]
+  addInterval?(name: string, timer: unknown): void
 }
 
 /**
  * For node-cron: each run of a task with `distributed: true` happens on one member. The tasks need the same `name` on all of
- * them. node-cron applies `noOverlap` and `maxExecutions` to each process; for such tasks use `runOnce`.
+ * them. A task with `noOverlap` or `maxExecutions` is refused; `runOnce` supports the first.
  * @example
  * import cron from 'node-cron'
  * import { runCoordinator } from 'hearsay/once'
@@ -66,17 +68,20 @@ export function runCoordinator(
   checkNode(node, 'claim')
   checkCount('quorum', quorum)
   return {
-    shouldRun: (key, ttlMs) => {
-      checkTask(key)
-      return node.claim(`node-cron ${key}`, { ttlMs, quorum })
+    async shouldRun(key, ttlMs) {
+      const [refusal, name] = [refusalOf(key), `node-cron ${key}`]
+      if (refusal === undefined) return await node.claim(name, { ttlMs, quorum })
+      // As a job that throws, the refusal reaches the metrics and alerts.
+      await node.once(name, () => Promise.reject(refusal), { ttlMs, quorum })
+      return false
     },
   }
 }
 
 /**
  * For croner, cron, node-cron and other schedulers: returns a function that runs the job on one member for each planned
- * time. All members need the same name for it. A scheduler whose plan is unknown, such as `setInterval`, must start it
- * within the same second on all members. From this call on, the process also repeats or reports runs that were cut off elsewhere.
+ * time. All members need the same name for it. Behind a wrapper or timer that hides the plan, a tick is refused
+ * unless all members have it in the same second. From this call on, the process also repeats runs that were cut off elsewhere.
  * So call it only in processes where the job may run.
  * @example
  * import { Cron } from 'croner'
@@ -114,13 +119,12 @@ export function runOnce<This, Args extends unknown[], WithSignal extends boolean
 /**
  * For Nest: each run of a method with `@Cron` happens on one member. Call it in the factory of a provider: Nest starts its
  * schedules before `app.listen()` returns, and until this call each process runs them. The decorators need a `name`.
- * Jobs that `addCronJob` adds later run once, too. `@Interval` and `@Timeout` stay as they are.
- * `noOverlap`, `takeOver`, `withSignal` and the report of a lost run need the decorator's option `waitForCompletion`.
+ * Jobs that `addCronJob` adds later run once, too. `@Interval` is refused, and `@Timeout` runs in each process.
  * @example
  * import { SchedulerRegistry } from '@nestjs/schedule'
  * import { runCronJobsOnce } from 'hearsay/once'
  *
- * const useFactory = (registry: SchedulerRegistry) => runCronJobsOnce(node, registry, { requireNames: true })
+ * const useFactory = (registry: SchedulerRegistry) => runCronJobsOnce(node, registry)
  * const cronOnce = { provide: 'cronOnce', inject: [SchedulerRegistry], useFactory } // add it to `providers`
  */
 export function runCronJobsOnce(
@@ -131,30 +135,33 @@ export function runCronJobsOnce(
   checkAppVersion('@nestjs/schedule')
   checkFunction('registry.getCronJobs', registry?.getCronJobs)
   checkSchedule('runCronJobsOnce', node, options)
-  readFlag('requireNames', options)
+  for (const flag of ['requireNames', 'allowIntervals']) readFlag(flag, options)
+  const { requireNames = true } = options
   const jobs = [...registry.getCronJobs()]
-  for (const [name, job] of jobs) checkJobName(node, name, job, options.requireNames ?? true)
+  if (requireNames) for (const [name, job] of jobs) checkJobName(name, job)
+  if (!options.allowIntervals) refuseIntervals(registry)
+  guardRegistry(registry)
   watchLogger(registry)
   const wrap = (name: string, job: RegisteredJob) => {
     checkCronVersion(job)
     if (wrapped.has(job)) return
     wrapped.add(job)
-    if ((options.takeOver || options.noOverlap) && !job.waitForCompletion) {
-      const advice = `give ${name} waitForCompletion`
-      warn('takeOver and noOverlap do not wait for an async job', advice, name)
-    }
     const fire = job.fireOnTick.bind(job)
-    const start: Start = (run, report) => {
+    const start: Start = async (run, caught) => {
       grantPermit(node, name, run)
       const call = options.withSignal ? () => fireWith(run, job, fire) : fire
       // Nest catches the errors of a job, so they are collected on the side (nest-errors.ts).
       const { fired, errors } = fireWatched(job, call)
-      report(errors)
-      return fired
+      caught.push(...(await errors))
+      await fired
     }
     const isActive = () => job.isActive ?? job.running ?? true
     const scheduled = new ScheduledJob(node, name, options, { start, isActive })
-    job.fireOnTick = () => scheduled.run([job], start)
+    // Nothing awaits a tick of `cron`, and the log has a refused one already.
+    job.fireOnTick = () =>
+      scheduled.run([job], start).catch((error) => {
+        if (codeOf(error) !== 'HEARSAY_CONFIG') throw error
+      })
     extendStop(job, scheduled)
   }
   for (const [name, job] of jobs) wrap(name, job)
@@ -164,7 +171,18 @@ export function runCronJobsOnce(
     // Nest has started the job already, and `app.close()` stops only those in the registry.
     add(name, job)
     wrap(name, job)
-    checkJobName(node, name, job, options.requireNames ?? false)
+    if (requireNames && isMounting()) checkJobName(name, job)
+  }
+}
+
+function refuseIntervals(registry: CronRegistry): void {
+  const [earlier] = registry.getIntervals?.() ?? []
+  if (earlier !== undefined) throw intervalError(earlier)
+  const add = registry.addInterval?.bind(registry)
+  if (add === undefined) return
+  registry.addInterval = (name, timer) => {
+    add(name, timer)
+    if (isMounting()) throw intervalError(name)
   }
 }
 

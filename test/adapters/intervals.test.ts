@@ -3,11 +3,8 @@
 
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { runOnce, type ScheduledRun } from '../../src/adapters/once.ts'
-import { warn } from '../../src/adapters/warn.ts'
 import { type SimCluster, simCluster } from '../../src/testing/index.ts'
 import { load } from './support/project.ts'
-
-vi.mock('../../src/adapters/warn.ts')
 
 const THREE = Date.parse('2026-12-22T03:00:00Z')
 const EACH_SECOND = '* * * * * *'
@@ -20,7 +17,6 @@ let cluster: SimCluster
 let runs: number[]
 
 beforeEach(async () => {
-  vi.mocked(warn).mockReset().mockReturnValue(true)
   vi.useFakeTimers({ now: THREE + 100, toFake: ['Date', 'setTimeout', 'clearTimeout'] })
   cluster = await simCluster({ nodes: 3, seed: 1 })
   await cluster.run(10_000)
@@ -60,7 +56,6 @@ describe.each(['croner-9.1', 'croner', 'croner-11.2'])('%s', (name) => {
     new Cron(EACH_SECOND, { ...EVERY_6_S }, delayed(jobOn('n2'), lateMs))
     await advance(23_500)
     expect(runs).toEqual([6, 12, 18])
-    expect(warn).not.toHaveBeenCalled()
   })
 
   test('a late tick runs for its planned time if no other member had one', async () => {
@@ -120,18 +115,13 @@ describe.each(['croner-9.1', 'croner', 'croner-11.2'])('%s', (name) => {
     expect(runs).toEqual([6])
   })
 
-  test('a tick that is five minutes late causes a warning, unlike a call by hand', async () => {
+  test('a tick that is five minutes late keeps its planned time, unlike a call by hand', async () => {
     const hourly = new Cron(EACH_SECOND, { startAt: new Date(THREE), interval: 3600 }, jobOn('n1'))
     block(3_900_000)
     await advance(31_000)
     vi.setSystemTime(THREE + 4_000_000)
     await cluster.complete(hourly.trigger())
     expect(runs).toEqual([3600, 4000])
-    expect(vi.mocked(warn).mock.calls.flat()).toEqual([
-      expect.stringContaining('may run twice'),
-      expect.any(String),
-      'report',
-    ])
   })
 })
 
@@ -151,11 +141,12 @@ test.each(['croner-9.1', 'croner'])(
   },
 )
 
-test('croner 9.0 still runs the job, and a warning names the version that aligns the processes', async () => {
+test('croner 9.0 counts from the start of each process, and each interval still has one run', async () => {
   const { Cron } = load('croner-9.0')
-  await advance(1000)
-  new Cron(EACH_SECOND, { ...EVERY_6_S }, jobOn('n1'))
-  await advance(7000)
-  expect(runs).toEqual([7])
-  expect(warn).toHaveBeenCalledWith(expect.any(String), expect.stringContaining('9.1'), 'report')
+  for (const member of ['n1', 'n2', 'n3']) {
+    await advance(1000)
+    new Cron(EACH_SECOND, { ...EVERY_6_S }, jobOn(member))
+  }
+  await advance(19_000)
+  expect(runs).toEqual([7, 13, 19])
 })

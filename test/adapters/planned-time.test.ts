@@ -17,7 +17,7 @@ const jobs: Job[] = []
 const THREE = Date.parse('2026-12-22T03:00:00Z')
 
 const timesOf = (candidates: readonly unknown[]) =>
-  scheduleOf(candidates, { nowMs: THREE, sinceMs: 0 })
+  scheduleOf(candidates, { nowMs: THREE, sinceMs: THREE })
 
 afterAll(() => {
   for (const job of jobs) job.stop()

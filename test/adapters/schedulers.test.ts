@@ -9,14 +9,10 @@ import {
   runCronJobsOnce,
   runOnce,
 } from '../../src/adapters/once.ts'
-import { warn } from '../../src/adapters/warn.ts'
 import { metricsText } from '../../src/agent/health.ts'
 import type { Node } from '../../src/host/api/node-api.ts'
 import { type SimCluster, simCluster } from '../../src/testing/index.ts'
-import { loggerTo } from '../host/coordination/rig.ts'
 import { IS_OLDEST, load } from './support/project.ts'
-
-vi.mock('../../src/adapters/warn.ts')
 
 load('reflect-metadata')
 const { Logger, Module } = load('@nestjs/common')
@@ -81,7 +77,6 @@ const PLANS: Readonly<Record<string, Plan>> = {
   'croner: utcOffset': croner(NOON, { utcOffset: 540 }),
   'croner: a date': croner(DATE),
   'croner: a local time': croner('2026-12-22T12:00:04', { timezone: 'Asia/Tokyo' }),
-  'croner: maxRuns': croner(OFTEN, { maxRuns: 2 }),
   'croner: startAt and stopAt': croner(OFTEN, {
     startAt: new Date(THREE + 6000),
     stopAt: new Date(THREE + 13_000),
@@ -91,12 +86,12 @@ const PLANS: Readonly<Record<string, Plan>> = {
   'cron: a pattern': cron(OFTEN),
   'cron: timeZone': cron(NOON, { timeZone: 'Asia/Tokyo' }),
   'cron: utcOffset': cron('4 30 23 * * *', { utcOffset: -210 }),
+  'cron: a context, which hides the schedule': cron('*/20 * * * * *', { context: {} }),
   'cron: a date': cron(DATE),
   'cron: waitForCompletion': cron(OFTEN, { waitForCompletion: true }),
   'node-cron: a coordinator': coordinated(OFTEN),
   'node-cron: a coordinator and timezone': coordinated(NOON, { timezone: 'Asia/Tokyo' }),
   'node-cron: timezone': wrapped(NOON, { timezone: 'Asia/Tokyo' }),
-  'node-cron: maxExecutions': wrapped('*/8 * * * * *', { maxExecutions: 2 }),
   'node-cron: noOverlap': wrapped(OFTEN, { noOverlap: true }),
   'Nest: timeZone': nest(NOON, { timeZone: 'Asia/Tokyo' }),
   'Nest: a date': nest(DATE),
@@ -109,9 +104,7 @@ const PLANS: Readonly<Record<string, Plan>> = {
 }
 
 beforeEach(() => {
-  vi.mocked(warn).mockReset().mockReturnValue(true)
   vi.useFakeTimers({ now: THREE + 100, toFake: ['Date', 'setTimeout', 'clearTimeout'] })
-  vi.spyOn(console, 'warn').mockImplementation(() => {})
 })
 afterEach(() => void vi.useRealTimers())
 
@@ -122,8 +115,6 @@ async function advance(cluster: SimCluster, ms: number): Promise<void> {
   }
 }
 
-const warnings = () => vi.mocked(warn).mock.calls.map(([problem]) => problem)
-
 const pass = (cluster: SimCluster, ms: number) =>
   new Promise<void>((resolve) => cluster.after(ms, resolve))
 
@@ -133,7 +124,7 @@ async function settledCluster(): Promise<SimCluster> {
   return cluster
 }
 
-test.each(Object.entries(PLANS))('%s', async (name, plan) => {
+test.each(Object.entries(PLANS))('%s', async (_, plan) => {
   await using cluster = await settledCluster()
   const [alone, together]: [number[], number[]] = [[], []]
   const jobFor = (seconds: number[]) => () => {
@@ -155,30 +146,6 @@ test.each(Object.entries(PLANS))('%s', async (name, plan) => {
   await advance(cluster, 28_000)
   expect(alone).not.toEqual([])
   expect(together).toEqual(alone)
-  const expected = /max/.test(name) ? [expect.stringContaining('starts later adds runs')] : []
-  expect([...new Set(warnings())]).toEqual(expected)
-})
-
-test('a CronJob with a context causes one warning', async () => {
-  await using cluster = await settledCluster()
-  const job = vi.fn()
-  cronJob(OFTEN, runOnce(cluster.node('n1'), 'job', job), { context: {} })
-  await advance(cluster, 9000)
-  expect(job).toHaveBeenCalledTimes(2)
-  expect(warnings()).toEqual([expect.stringContaining('sees no schedule')])
-})
-
-test('a run that is five minutes late causes a warning, unlike a second run by hand', async () => {
-  await using cluster = await settledCluster()
-  const once = runOnce(cluster.node('n1'), 'job', vi.fn())
-  const runAt = (minute: number) => {
-    vi.setSystemTime(THREE + minute * 60_000)
-    return cluster.complete(once(new Cron('0 * * * *', { timezone: 'UTC' })))
-  }
-  for (const minute of [0, 30, 64]) await runAt(minute)
-  expect(warnings()).toEqual([])
-  await runAt(125)
-  expect(warnings()).toEqual([expect.stringContaining('may run twice')])
 })
 
 test('a job that is started by hand soon after its planned run runs again', async () => {
@@ -205,18 +172,16 @@ test('a job may have a name of any length', async () => {
   expect(job).toHaveBeenCalledOnce()
 })
 
-test.each([
-  [{ takeOver: true }, false, 1],
-  [{ noOverlap: true }, false, 1],
-  [{ takeOver: true }, true, 0],
-  [{}, false, 0],
-])('Nest with %o and waitForCompletion %s gets %i warnings', async (options, waits, count) => {
+test('without waitForCompletion, noOverlap holds for an async job of Nest', async () => {
   await using cluster = await settledCluster()
-  const registry = new SchedulerRegistry()
-  const job = Object.assign(cronJob(NOON, vi.fn()), { waitForCompletion: waits })
-  registry.addCronJob('job', job)
-  runCronJobsOnce(cluster.node('n1'), registry, options)
-  expect(warnings()).toEqual(Array(count).fill(expect.stringContaining('do not wait')))
+  const job = vi.fn(() => pass(cluster, 6000))
+  for (const node of cluster.nodes) {
+    const registry = new SchedulerRegistry()
+    registry.addCronJob('job', cronJob(OFTEN, job))
+    runCronJobsOnce(node, registry, { noOverlap: true })
+  }
+  await advance(cluster, 17_000)
+  expect(job).toHaveBeenCalledTimes(2)
 })
 
 test('with withSignal, a method of Nest receives its signal and its planned time', async () => {
@@ -257,8 +222,7 @@ test.skipIf(IS_OLDEST)(
   },
 )
 
-// The oldest `cron` has no `waitForCompletion`, without which the adapter warns and sees no run end.
-test.skipIf(IS_OLDEST).each([
+test.each([
   [true, 2],
   [false, 1],
 ])(
@@ -268,9 +232,9 @@ test.skipIf(IS_OLDEST).each([
     const job = vi.fn(() => new Promise(() => {}))
     const schedule = (node: Node, options: object) => {
       const registry = new SchedulerRegistry()
-      const terms = { timeZone: 'Asia/Tokyo', waitForCompletion: true, ...options }
+      const terms = { timeZone: 'Asia/Tokyo', ...options }
       registry.addCronJob('job', cronJob(NOON, job, terms))
-      runCronJobsOnce(node, registry, { takeOver: true })
+      runCronJobsOnce(node, registry)
     }
     schedule(cluster.node('n1'), {})
     await advance(cluster, 6000)
@@ -378,56 +342,4 @@ test('with the factory of a provider, Nest jobs run once while the application s
   await advance(cluster, 11_000)
   for (const app of await Promise.all(starting)) await app.close()
   expect(work).toHaveBeenCalledTimes(2)
-})
-
-const NIGHTLY = ['0 1 * * *', '0 2 * * *', '0 4 * * *']
-
-/** Starts and closes an application with the guide's provider and three jobs. Returns the warnings in the node's log. */
-async function warningsOfNest(options: object, { isNamed }: { isNamed: boolean }) {
-  const lines: string[] = []
-  await using cluster = await simCluster({ nodes: 1, options: { logger: loggerTo(lines) } })
-  const jobs = NIGHTLY.map((pattern) => {
-    class Job {
-      work() {}
-    }
-    const method = Object.getOwnPropertyDescriptor(Job.prototype, 'work')
-    CronMethod(pattern, isNamed ? { name: pattern } : {})(Job.prototype, 'work', method)
-    return Job
-  })
-  class App {}
-  const useFactory = (registry: CronRegistry) =>
-    runCronJobsOnce(cluster.node('n1'), registry, options)
-  const cronOnce = { provide: 'cronOnce', inject: [SchedulerRegistry], useFactory }
-  Module({ imports: [ScheduleModule.forRoot()], providers: [...jobs, cronOnce] })(App)
-  const app = await NestFactory.createApplicationContext(App, {
-    logger: false,
-    abortOnError: false,
-  })
-  await app.close()
-  return lines
-}
-
-test('the log of the node names each Nest job without a name', async () => {
-  expect(await warningsOfNest({}, { isNamed: false })).toEqual(
-    NIGHTLY.map((pattern) => expect.stringContaining(pattern)),
-  )
-})
-
-test('with requireNames, Nest starts only if its jobs have names', async () => {
-  const options = { requireNames: true }
-  expect(await warningsOfNest(options, { isNamed: true })).toEqual([])
-  await expect(warningsOfNest(options, { isNamed: false })).rejects.toThrow(
-    "@Cron('0 1 * * *') has no name",
-  )
-})
-
-test('an earlier job that is named by a UUID needs requireNames: false', async () => {
-  await using cluster = await simCluster({ nodes: 1, options: { logger: false } })
-  const registry = new SchedulerRegistry()
-  registry.addCronJob(
-    crypto.randomUUID(),
-    cronJob(NOON, () => {}),
-  )
-  expect(() => runCronJobsOnce(cluster.node('n1'), registry)).toThrow('has no name')
-  expect(() => runCronJobsOnce(cluster.node('n1'), registry, { requireNames: false })).not.toThrow()
 })

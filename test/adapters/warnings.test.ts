@@ -22,16 +22,18 @@ function warningsOf(code: string): readonly string[] {
 test.each([
   ['await import', 'noOverlap: true'],
   ['require', 'maxExecutions: 1'],
-])('a coordinator warns of a task from %s with %s, and of no other', (load, option) => {
+])('a coordinator refuses a task from %s with %s, and no other', (load, option) => {
   const warnings = warningsOf(`import { runCoordinator } from 'hearsay/once'
     const coordinator = runCoordinator(node)
     const { createTask } = ${load}('node-cron')
     createTask('0 3 * * *', () => {}, { name: 'a' })
     createTask('0 3 * * *', () => {}, { name: 'a:b', ${option} })
     for (const name of ['a', 'a:b']) {
-      await cluster.complete(coordinator.shouldRun(name + ':2026-12-22T03:00:00.000Z', 1000))
-    }`)
-  expect(warnings).toEqual([expect.stringContaining('only within each process: a:b;')])
+      const asking = coordinator.shouldRun(name + ':2026-12-22T03:00:00.000Z', 1000)
+      console.error('hearsay:', await cluster.complete(asking.catch(({ message }) => message)))
+    }
+    console.error('hearsay:', node.metrics().job_errors_total)`)
+  expect(warnings).toEqual(['true', expect.stringMatching(/^a:b: .*each process/), '1'])
 })
 
 test('a second Fastify plugin is refused unless its store has a nameSpace', () => {
@@ -54,6 +56,10 @@ test('an unsubscribe without an awaited id warns', () => {
 
 test('a name with terminal codes or a line break stays text', () => {
   const warnings = warningsOf(String.raw`import { mqEmitter } from 'hearsay/mqemitter'
-    mqEmitter(node, { ['a\x1b[7m\nb']: 1 })`)
-  expect(warnings).toEqual([expect.stringContaining(String.raw`a\u{1b}[7m\u{a}b; remove them`)])
+    try {
+      mqEmitter(node, { ['a\x1b[7m\nb']: 1 })
+    } catch ({ message }) {
+      console.error('hearsay:', message)
+    }`)
+  expect(warnings).toEqual([expect.stringContaining(String.raw`a\u{1b}[7m\u{a}b: unknown option`)])
 })

@@ -135,7 +135,10 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
       const date = new Date('2200-01-01')
       const job = (_: object) => new Promise(ignore)
       for (const name of ['n2', 'n3']) {
-        void runOnce(cluster.node(name), 'report', job)({ date, triggeredAt: date })
+        void runOnce(cluster.node(name), 'report', job, { takeOver: false })({
+          date,
+          triggeredAt: date,
+        })
         await cluster.run(500)
       }
       for (const name of ['n2', 'n3']) {

@@ -109,8 +109,8 @@ export const PLANTS: readonly Plant[] = [
     name: 'caught-error-is-missed',
     scene: 'nest',
     file: 'adapters/once/job-run.ts',
-    find: "caught.length > 0 ? 'failed' : result",
-    replace: 'result',
+    find: '[...errors, ...caught]',
+    replace: 'errors',
   },
   {
     name: 'records-stay-behind',

@@ -73,9 +73,7 @@ const rows: readonly Mutant[] = [
     situation: { workloads: ['jobs'], faults: [['redeploy', 8000, 0]] },
     defect: 'lets a waiting call resolve after a run that threw',
     aim: 'order',
-    patches: [
-      { file: 'host/coordination/once.ts', find: 'wait && taken.hasFailed', replace: 'false' },
-    ],
+    patches: [{ file: 'host/coordination/once.ts', find: 'taken.hasFailed', replace: 'false' }],
   },
   {
     name: 'release-wakes-no-call',

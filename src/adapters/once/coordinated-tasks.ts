@@ -1,8 +1,9 @@
-// Warns of options that node-cron applies to each process although a task has a coordinator. The
+// Refuses options that node-cron applies to each process although a task has a coordinator. The
 // coordinator receives only a key, so the task is looked up in node-cron's own list.
 
-import { warn } from '../warn.ts'
+import { configError } from '../../host/base/texts.ts'
 import type { NodeCronRules } from './schedules.ts'
+import { countedRuns } from './ticks.ts'
 
 interface Task {
   readonly name?: string
@@ -18,13 +19,18 @@ interface NodeCron {
 let copies: readonly NodeCron[] | undefined
 
 /** `key` is that of a run: the name of its task, and the time. */
-export function checkTask(key: string): void {
+export function refusalOf(key: string): Error | undefined {
   const name = key.replace(/:[\d-]+T[\d:.]+Z$/, '')
   // The package has one list for `require`, and one for `import`.
   copies ??= ['.cjs', '.js'].flatMap((ending) => loadNodeCron(ending) ?? [])
-  for (const copy of copies) {
-    for (const task of copy.getTasks().values()) if (task.name === name) checkRules(task)
-  }
+  const tasks = copies.flatMap((copy) => [...copy.getTasks().values()])
+  const task = tasks.find((one) => one.name === name)
+  const { noOverlap, maxExecutions } = task?.runner ?? task?.options ?? {}
+  if (maxExecutions) return countedRuns(name)
+  if (!noOverlap) return undefined
+  return configError(
+    `${name}: with runCoordinator, noOverlap holds only within each process; wrap its function in runOnce, and remove distributed`,
+  )
 }
 
 /** Undefined in a bundle. An import would make bundlers fail where the package is not installed. */
@@ -35,13 +41,4 @@ function loadNodeCron(ending: string): NodeCron | undefined {
   } catch {
     return undefined
   }
-}
-
-function checkRules({ name, runner, options }: Task): void {
-  const { noOverlap, maxExecutions } = runner ?? options ?? {}
-  if (!noOverlap && !maxExecutions) return
-  warn(
-    'with runCoordinator, noOverlap and maxExecutions hold only within each process',
-    `${name}; wrap its function in runOnce, and remove distributed`,
-  )
 }

@@ -14,15 +14,20 @@ import type { ScheduledRun } from './options.ts'
 
 type Result = Parameters<EndJob>[0]
 
-/** Calls the job of the application. If its scheduler catches errors, `report` takes what the job has thrown. */
-export type Start = (
-  run: ScheduledRun,
-  report: (errors: Promise<readonly unknown[]>) => void,
-) => unknown
+/** Calls the job of the application. If its scheduler catches errors, it adds those to `caught`. */
+export type Start = (run: ScheduledRun, caught: unknown[]) => unknown
 
 /** What this member does about one planned time. */
 export interface DueRun extends PlannedRun {
   readonly start: Start
+  /** The tick came so late that the key of its run may have expired. */
+  readonly isLate?: boolean
+  /** Looks at the runs of other members first. Resolves with an error if this tick is to be skipped. */
+  readonly compare?: (() => Promise<Error | undefined>) | undefined
+  /** The run fails with this error, and its job does not begin. */
+  refusal?: Error | undefined
+  /** For the record of the run (ticks.ts). */
+  readonly basis?: string | undefined
   /** What the job has thrown here. */
   readonly errors: unknown[]
   /** Ends the wait for the key. */
@@ -38,9 +43,8 @@ export interface DueRun extends PlannedRun {
 /** Leaves room for the time in a key. */
 const NAME_LENGTH_MAX = KEY_LENGTH_MAX - ' 2000-01-01T00:00:00.000Z'.length
 
-/** The name of a job in its keys, notes and history. `runOnce` only warns of a name that is no string. */
-export const storedName = (name: string) =>
-  name.length > NAME_LENGTH_MAX ? shortName(name) : String(name)
+/** The name of a job in its keys, notes and history. */
+export const storedName = (name: string) => (name.length > NAME_LENGTH_MAX ? shortName(name) : name)
 const timeOf = ({ plannedMs }: PlannedRun) => new Date(plannedMs).toISOString()
 export const keyOf = (run: PlannedRun) => `${run.job} ${timeOf(run)}`
 export const fieldsOf = (run: PlannedRun) => ({ job: run.job, plannedFor: timeOf(run) })
@@ -59,10 +63,14 @@ export async function runJob(
   token: number,
 ) {
   const span = beginSpan(host.node, due)
-  const end = beginReport(host, due, hold.record(lease.token), span)
-  const errors: unknown[] = []
+  const end = beginReport(
+    host,
+    due,
+    hold.record(lease.token, due.refusal ? undefined : due.basis),
+    span,
+  )
+  const [errors, caught]: [unknown[], unknown[]] = [[], []]
   let taken: AbortSignal | undefined
-  let reported: Promise<readonly unknown[]> | undefined
   const run = {
     date: new Date(due.plannedMs),
     token,
@@ -71,20 +79,17 @@ export async function runJob(
       return taken
     },
   }
-  const start = () =>
-    due.start(run, (caught) => {
-      reported = caught
-    })
+  const start = () => (due.refusal ? Promise.reject(due.refusal) : due.start(run, caught))
   try {
     await (span === undefined ? start() : span.within(start))
   } catch (error) {
     errors.push(error)
   }
   // Most jobs stop by throwing the reason of their signal, which would end a process without a handler.
-  const result = taken?.aborted ? 'interrupted' : errors.length > 0 ? 'failed' : 'succeeded'
+  const thrown = [...errors, ...caught]
+  const result = taken?.aborted ? 'interrupted' : thrown.length > 0 ? 'failed' : 'succeeded'
   if (result === 'failed') due.errors.push(...errors)
-  if (result !== 'succeeded' || reported === undefined) end(result, errors[0])
-  else void reported.then((caught) => end(caught.length > 0 ? 'failed' : result, caught[0]))
+  end(result, thrown[0])
   return { kind: result === 'interrupted' ? result : 'done' } as const
 }
 

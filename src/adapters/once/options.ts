@@ -18,10 +18,9 @@ export interface ScheduleOptions {
    */
   readonly noOverlap?: boolean | undefined
   /**
-   * True: another member repeats a run that a crash or a deployment has cut off. A run that throws is not repeated.
-   * After crashes it is repeated three times at most, and then counts as lost. Members that got the tick go first.
-   * A member that started after the planned time has no arguments from its scheduler, and passes only `{ date }`.
-   * Default: another member logs the loss, and counts it in `jobs_lost_total`.
+   * By default, another member repeats a run that a crash or a deployment has cut off; after crashes, three times at most.
+   * A member that started after the planned time passes the job only `{ date }`. False: the loss is only logged and counted.
+   * True: the scheduler's call also lasts until the run has ended on any member, and so gets the error of a repeat.
    */
   readonly takeOver?: boolean | undefined
   /**
@@ -33,8 +32,8 @@ export interface ScheduleOptions {
   /** As for `node.once`, by default 30 seconds. A blocked or silent process keeps its run for at least half of this time. */
   readonly leaseMs?: number | undefined
   /**
-   * Called when this member leaves out a run because the members have not decided within 150 seconds, or this node stops.
-   * Default: a warning on the console.
+   * Called when this member leaves out a run because its tick is late, the members have not decided within 150 seconds, or this node stops.
+   * Default: a warning in the node's log.
    */
   readonly onSkip?: ((error: Error) => void) | undefined
 }
@@ -42,9 +41,10 @@ export interface ScheduleOptions {
 /** How the jobs of Nest run once. */
 export interface CronJobsOptions extends ScheduleOptions {
   /**
-   * Nest gives a `@Cron` without a `name` a random UUID, so each member would run it. True: a job whose name is a UUID
-   * throws, which stops the start. That includes a later `addCronJob`, so give your own ids a prefix. False: the node's
-   * log names each such job. Default: only a job that was registered before this call throws.
+   * Nest gives a `@Cron` without a `name` a random UUID, so such a job stops the start. So does any job named by a UUID
+   * that was added before this call. False: neither does. Default true.
    */
   readonly requireNames?: boolean | undefined
+  /** True: `@Interval` runs in each process. By default, it stops the start. */
+  readonly allowIntervals?: boolean | undefined
 }

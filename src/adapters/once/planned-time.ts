@@ -9,12 +9,14 @@ export interface Times {
   /** The planned time of this run, if the scheduler states it. */
   readonly atMs?: number | undefined
   readonly next?: Next
+  /** The scheduler has waited for its next time since then. Undefined if it is stopped, so that the call was made by hand. */
+  readonly sinceMs?: number | undefined
 }
 
 /** A timer may ring this much before its time. */
 export const EARLY_MS = 50
-/** The longest delay after which the planned time is still found. */
-const LATE_MS_MAX = 256_000
+/** Within this delay, any call belongs to the last planned time. The key of that run has not expired yet. */
+export const LATE_MS_MAX = 256_000
 const SECOND_MS = 1000
 
 /** The planned second of the present run, as Unix time; the present second if there is none. */
@@ -28,20 +30,16 @@ export function delayMs(atMs: number, nowMs: number): number {
   return ms > 0 && ms <= LATE_MS_MAX ? ms : 0
 }
 
-/** Whether a run may be too late to find its planned time. It is not if none has passed since the previous run. */
-export function mayBeTooLate(schedule: Times, nowMs: number, previousMs?: number): boolean {
-  const foundMs = find(schedule, nowMs)
-  if (foundMs !== undefined) return nowMs - foundMs > LATE_MS_MAX
-  return previousMs === undefined || (schedule.next?.(previousMs) ?? nowMs) < nowMs
-}
-
-function find({ atMs, next }: Times, nowMs: number): number | undefined {
+/** Undefined for a call by hand, and if the schedule is unknown. */
+export function find({ atMs, next, sinceMs }: Times, nowMs: number): number | undefined {
   const latestMs = nowMs + EARLY_MS
   let foundMs = atMs
   for (let lateMs = SECOND_MS; next !== undefined && lateMs <= LATE_MS_MAX; lateMs *= 2) {
     foundMs ??= lastUntil(next, latestMs - lateMs, latestMs)
   }
-  return foundMs
+  if (foundMs !== undefined || sinceMs === undefined) return foundMs
+  const missedMs = next?.(sinceMs + EARLY_MS)
+  return missedMs !== undefined && missedMs <= latestMs ? missedMs : undefined
 }
 
 /** The last planned time after `fromMs` that is not after `untilMs`. */

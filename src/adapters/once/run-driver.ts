@@ -20,7 +20,7 @@ import { type Candidate, firstState, next, type RunEvent, type RunState } from '
 const REMEMBERED_MS = 300_000
 /** How long a tick waits for a decision. It outlasts a stall of the council, and `once` allows half of the key's time. */
 const DECIDE_MS = REMEMBERED_MS / 2
-/** A first try that gets its key later than this looks for an earlier start. */
+/** A first try that gets its key later than this also looks for its run in the history. */
 const PUNCTUAL_MS = 2000
 /** A tick may still begin for this time after its job was stopped. */
 const STOP_MS = 5000
@@ -28,12 +28,13 @@ const STOP_MS = 5000
 const ALONE_TTL_MS = 1
 const DONE: RunEvent = { kind: 'done' }
 const REFUSED: RunEvent = { kind: 'refused' }
+const GRANTED: RunEvent = { kind: 'granted' }
 const REVOKED: RunEvent = { kind: 'revoked' }
 /** A free key does not show that its holder has ended, so no line may simply order a run. */
 const CHECK_FIRST =
   'if its process still lives, it may finish the run, so check that and `hearsay jobs` before you run it by hand'
 const TEXT_BY_LOSS = {
-  'no-take-over': `a scheduled job was cut off on another member; ${CHECK_FIRST}, or set takeOver to have such runs repeated`,
+  'no-take-over': `a scheduled job was cut off on another member; ${CHECK_FIRST}`,
   'keeps-failing': `a scheduled job was cut off again and again, and is given up; it may end or block its process, and ${CHECK_FIRST}`,
   unscheduled: `a scheduled job was cut off on another member, and no process that schedules it is left; ${CHECK_FIRST}`,
 }
@@ -69,7 +70,7 @@ export class RunDriver {
     this.#parts = parts
     this.#askedMs = parts.host.now()
     const { intervalMs = 0 } = parts.due
-    this.#state = firstState(role, Boolean(parts.options.takeOver), intervalMs > 0)
+    this.#state = firstState(role, parts.options.takeOver ?? true, intervalMs > 0)
   }
 
   /** Carries out the present step, and all that follow. */
@@ -78,7 +79,7 @@ export class RunDriver {
     if (!(outcome instanceof Promise)) return outcome && this.#handle(outcome)
     outcome.then(
       (event) => this.#handle(event),
-      (error) => this.#handle({ kind: 'threw', error, isAborted: this.#key.isAborted }),
+      (error) => this.#handle({ kind: 'threw', error, isAborted: this.#isLeft }),
     )
   }
 
@@ -109,6 +110,8 @@ export class RunDriver {
     const { at, role, pauseMs } = this.#state
     const isFirstTry = role === 'runs'
     switch (at.step) {
+      case 'compare':
+        return due.compare?.().then(skipOrGoOn) ?? DONE
       case 'ask':
         return this.#ask(false)
       case 'watch':
@@ -122,11 +125,13 @@ export class RunDriver {
       case 'pause':
         return host.pause(pauseMs).then(() => DONE)
       case 'read-note': {
-        const candidate = this.#parts.candidate()
+        const candidate = this.#isStopped && !isFirstTry ? 'not-ticked' : this.#parts.candidate()
         return this.#note.history().then((status) => ({ kind: 'noted', status, candidate }))
       }
       case 'count-start':
         return this.#note.countStart().then(() => DONE)
+      case 'decline':
+        return this.#key.isLost ? DONE : this.#note.decline().then(() => DONE)
       case 'check-lease':
         return this.#refusal() ?? DONE
       case 'claim-interval':
@@ -181,10 +186,10 @@ export class RunDriver {
 
   #beginFirstTry(): RunEvent {
     const { host, due } = this.#parts
-    const isLate = host.now() > this.#askedMs + PUNCTUAL_MS
+    const isLate = due.isLate || host.now() > this.#askedMs + PUNCTUAL_MS
     // A note of its own would hide the runner that the replicas know.
     this.#note = host.hold(due, isLate ? 'found' : 'runs')
-    return { kind: 'granted', isLate }
+    return GRANTED
   }
 
   #beginTurn(): RunEvent {
@@ -192,21 +197,21 @@ export class RunDriver {
     if (!isCurrent) this.#warn(FORGOTTEN)
     // A stopped job may still report a loss.
     const isUnfit = !isCurrent || (this.#isStopped && this.#state.takeOver)
-    return isUnfit ? { kind: 'unfit' } : { kind: 'granted', isLate: true }
+    return isUnfit ? { kind: 'unfit' } : GRANTED
   }
 
   /** Undefined if the job may begin now. */
   #refusal(): RunEvent | undefined {
-    const { isCounted, role } = this.#state
-    if (this.#isStopped && role === 'runs') {
+    if (this.#isStopped && this.#state.role === 'runs') {
       const error = new HearsayError('HEARSAY_CLOSED', 'the job was stopped before its run began')
       return { kind: 'threw', error, isAborted: true }
     }
-    // Only the grant itself can overtake a leave: the rivals have given up by then, and would count the run as lost.
-    const heedsLeave = isCounted || this.#parts.options.withSignal
-    const isLeft = heedsLeave && (this.#key.isAborted || isLeaving(this.#parts.host.node))
-    const isRevoked = this.#isStopped || this.#key.isLost || isLeft
-    return isRevoked ? REVOKED : undefined
+    return this.#isStopped || this.#isLeft ? REVOKED : undefined
+  }
+
+  /** The key is lost, or the node leaves. */
+  get #isLeft(): boolean {
+    return this.#key.isAborted || isLeaving(this.#parts.host.node)
   }
 
   /** Checks the lease again, since the wait for a further key may have outlasted it. */
@@ -252,4 +257,8 @@ export class RunDriver {
   #warn(text: string): void {
     loggerOf(this.#parts.host.node).warn(fieldsOf(this.#parts.due), text)
   }
+}
+
+function skipOrGoOn(error: Error | undefined): RunEvent {
+  return error === undefined ? DONE : { kind: 'rejected', error, isCancelled: false }
 }

@@ -3,7 +3,7 @@
 //
 // Each planned time has a job key. One member gets it and runs the job; the others wait for the same key.
 // Invariant: a run that has ended *finishes* its key, which ends all waits. So a waiting member that gets the key
-// knows that the run was cut off. It repeats the run with `takeOver`, and otherwise reports the loss.
+// knows that the run was cut off. It repeats the run, or with `takeOver: false` reports the loss.
 
 import { HearsayError, type Millis } from '../../core/index.ts'
 import { codeOf } from '../../host/base/thrown.ts'
@@ -13,21 +13,21 @@ import type { Failure } from './job-node.ts'
 
 export type Step =
   // Without the key.
-  | { readonly step: 'ask' | 'watch' | 'wait' | 'pause' }
+  | { readonly step: 'compare' | 'ask' | 'watch' | 'wait' | 'pause' }
   | { readonly step: 'end'; readonly isOver: boolean; readonly failure?: Failure | undefined }
   // With the key.
   | { readonly step: 'read-note' | 'count-start' | 'check-lease' | 'claim-interval' }
   | { readonly step: 'repeat' | 'run' | 'retry' | 'skip' }
   | { readonly step: 'report-loss'; readonly cause: LossCause }
+  | { readonly step: 'decline'; readonly failure?: Failure }
   // Returning the key.
-  | { readonly step: 'finish' | 'release'; readonly failure?: Failure }
+  | { readonly step: 'finish' | 'release'; readonly failure?: Failure | undefined }
   | { readonly step: 'pass' | 'withdraw' | 'requeue' }
 
 export type LossCause = 'no-take-over' | 'keeps-failing' | 'unscheduled'
 
 export type RunEvent =
-  /** `isLate`: the grant has taken so long that another member may have had the key meanwhile. */
-  | { readonly kind: 'granted'; readonly isLate: boolean }
+  | { readonly kind: 'granted' }
   /** This member has the key, and must not react: its job was stopped, or it may have missed the end of the run. */
   | { readonly kind: 'unfit' }
   | { readonly kind: 'noted'; readonly status: RunStatus; readonly candidate: Candidate }
@@ -47,8 +47,8 @@ export interface RunState {
   readonly role: Role
   readonly takeOver: boolean
   readonly hasInterval: boolean
-  /** Whether the start was counted in the note. */
-  readonly isCounted: boolean
+  /** Whether the job may have begun before, on any member. */
+  readonly isRepeat: boolean
   /** The run's starts at this member's last turn, how often it has passed its turn since, and for how long. */
   readonly starts: number
   readonly passes: number
@@ -73,40 +73,42 @@ const CRASH_REPEATS_MAX = 3
 /** Also bounds a job whose failure makes the application call `leave()`. */
 const REPEATS_MAX = 100
 /** A wait rejects with these codes when this node stops. */
-const STOP_CODES: readonly unknown[] = ['HEARSAY_LEFT', 'HEARSAY_CLOSED']
+export const STOP_CODES: readonly unknown[] = ['HEARSAY_LEFT', 'HEARSAY_CLOSED']
 const TOO_LATE =
-  'the members decided so late that this run, or ten later ones, have begun elsewhere; see `hearsay jobs`'
+  'this tick, or the decision on it, came so late that its run, or ten later ones, have begun elsewhere; see `hearsay jobs`'
 
 export function firstState(role: Role, takeOver: boolean, hasInterval: boolean): RunState {
-  const at: Step = { step: role === 'runs' ? 'ask' : 'watch' }
-  return { at, role, takeOver, hasInterval, isCounted: false, starts: 0, passes: 0, pauseMs: 0 }
+  const at: Step = { step: role === 'runs' ? 'compare' : 'watch' }
+  return { at, role, takeOver, hasInterval, isRepeat: false, starts: 0, passes: 0, pauseMs: 0 }
 }
 
 export function next(state: RunState, event: RunEvent): RunState {
-  const { role, takeOver } = state
-  const isFirstTry = role === 'runs'
+  const isFirstTry = state.role === 'runs'
   const to = (at: Step, changes?: Partial<RunState>) => Object.assign({}, state, changes, { at })
   switch (event.kind) {
     case 'granted':
-      // A late tick finds the key free if the run was cut off before. Only a punctual one saves the question.
-      return to({ step: isFirstTry && !takeOver && !event.isLate ? 'check-lease' : 'read-note' })
+      // A tick also finds the key free if the run was cut off before.
+      return to({ step: 'read-note' })
     case 'unfit':
       return to({ step: 'withdraw' })
     case 'noted':
       return afterNote(state, event.status, event.candidate)
     case 'revoked':
-      return to({ step: isFirstTry ? 'release' : 'pass' })
+      return to({ step: 'decline' })
     case 'done':
-      return to({ step: stepAfter(state) })
+      if (state.at.step !== 'decline') return to({ step: stepAfter(state) })
+      if (!isFirstTry && state.at.failure === undefined) return to({ step: 'pass' })
+      return to({ step: 'release', failure: state.at.failure })
     case 'refused':
       return to({ step: stepAfterRefusal(state) })
     case 'interrupted':
       return to({ step: isFirstTry ? 'release' : 'requeue' })
     case 'threw': {
       // A further key was refused, as on a leaving node, or croner's `protect` threw. The job has not begun.
-      // After a failed repeat, or a leave with `takeOver`, another member gets its turn. Otherwise the tick is over.
-      const leavesItToOthers = !isFirstTry || (takeOver && event.isAborted)
-      return to({ step: leavesItToOthers ? 'release' : 'finish', failure: { error: event.error } })
+      // After a leave or a failed repeat, another member gets its turn. Otherwise the tick is over.
+      const failure = { error: event.error }
+      const leavesItToOthers = !isFirstTry || (event.isAborted && state.at.step !== 'skip')
+      return to({ step: leavesItToOthers ? 'decline' : 'finish', failure })
     }
     case 'returned':
       // The key was taken, or this member has given it back. Either way, it now waits like any other member.
@@ -121,16 +123,18 @@ export function next(state: RunState, event: RunEvent): RunState {
 }
 
 /** The step that follows one that has completed. */
-function stepAfter({ at, role, hasInterval, starts }: RunState) {
+function stepAfter({ at, role, hasInterval, isRepeat }: RunState) {
   switch (at.step) {
+    case 'compare':
+      return 'ask'
     case 'watch':
     case 'pause':
       return 'wait'
     case 'count-start':
       return 'check-lease'
     case 'check-lease':
-      if (role !== 'runs' || starts > 0) return 'repeat'
-      return hasInterval ? 'claim-interval' : 'run'
+      if (isRepeat) return 'repeat'
+      return role === 'runs' && hasInterval ? 'claim-interval' : 'run'
     case 'claim-interval':
     case 'repeat':
     case 'retry':
@@ -148,10 +152,10 @@ function stepAfterRefusal({ at, role }: RunState) {
 
 /** `isOver` closes the note of the run. While that is open, any member may find the run, and wait for it again. */
 function endAfterRejection(state: RunState, error: unknown, isCancelled: boolean): Step {
-  // No decision, as without a quorum. Another member may still run this tick.
-  if (state.role === 'runs') return { step: 'end', isOver: false, failure: { error } }
   // The run has ended on another member, with an error.
   if (codeOf(error) === 'HEARSAY_JOB_FAILED') return { step: 'end', isOver: true }
+  // No decision, as without a quorum. Another member may still run this tick.
+  if (state.role === 'runs') return { step: 'end', isOver: false, failure: { error } }
   if (isCancelled || STOP_CODES.includes(codeOf(error))) return { step: 'end', isOver: false }
   // `once` gives up after three interrupted repeats here. The counts in the note limit any further ones.
   return { step: 'end', isOver: false, failure: { error } }
@@ -162,15 +166,18 @@ function afterNote(state: RunState, status: RunStatus, candidate: Candidate): Ru
   if (status.isOver) return { ...state, at: { step: 'finish' } }
   const seemsNew = state.role === 'runs' && status.runner === undefined
   if (seemsNew && status.mayHaveRun) {
-    const error = new HearsayError('HEARSAY_TIMEOUT', TOO_LATE, { reason: 'silent' })
+    const error = new HearsayError('HEARSAY_TIMEOUT', TOO_LATE, { reason: 'busy' })
     return { ...state, at: { step: 'finish', failure: { error } } }
   }
-  if (state.takeOver) return takeTurn(state, status, candidate)
-  if (seemsNew) return { ...state, isCounted: true, at: { step: 'count-start' } }
+  // A member that has waited cannot trust a note without starts: its replicas may have ended with the runner.
+  const isUnbegun =
+    status.starts === status.declined && (state.role === 'runs' || status.starts > 0)
+  const isRepeat = !isUnbegun || status.starts > 1
+  if (state.takeOver || isUnbegun) return takeTurn({ ...state, isRepeat }, status, candidate)
   return { ...state, at: { step: 'report-loss', cause: 'no-take-over' } }
 }
 
-/** With `takeOver`: whether the member that has the key starts the job, passes its turn, or gives the run up. */
+/** Whether the member that has the key starts the job, passes its turn, or gives the run up. */
 function takeTurn(state: RunState, { starts, leaves }: RunStatus, candidate: Candidate): RunState {
   if (starts - leaves > CRASH_REPEATS_MAX || starts > REPEATS_MAX)
     return { ...state, at: { step: 'report-loss', cause: 'keeps-failing' } }
@@ -180,5 +187,5 @@ function takeTurn(state: RunState, { starts, leaves }: RunStatus, candidate: Can
   if (passes < count) return { ...state, starts, passes: passes + 1, pauseMs, at: { step: 'pass' } }
   if (candidate === 'not-ticked')
     return { ...state, at: { step: 'report-loss', cause: 'unscheduled' } }
-  return { ...state, starts, passes, isCounted: true, at: { step: 'count-start' } }
+  return { ...state, starts, passes, at: { step: 'count-start' } }
 }

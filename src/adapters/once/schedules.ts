@@ -3,7 +3,7 @@
 import { configError, isObject } from '../../host/base/texts.ts'
 import { checkAppVersion } from '../versions.ts'
 import { countsFromStartAt, type IntervalJob, tickOf } from './croner-interval.ts'
-import { type Next, plannedMs, type Times } from './planned-time.ts'
+import { EARLY_MS, type Next, plannedMs, type Times } from './planned-time.ts'
 
 /** The times of a call, as Unix time. */
 interface Call {
@@ -18,8 +18,8 @@ export interface Schedule extends Times {
   readonly onOverlap?: () => unknown
   /** The least time between runs, if each process counts it from its own start. */
   readonly intervalMs?: number
-  /** The scheduler ignores `startAt` when it counts an interval, so each process has other ticks. */
-  readonly isUnaligned?: boolean
+  /** The times depend on the time zone of this process. */
+  readonly isLocal?: boolean
   /** The planned time of an interval's tick, which is known only after the scheduler's call has returned. */
   readonly pendingAtMs?: Promise<number | undefined>
   /** Each process ends the job after so many of its own calls. */
@@ -29,6 +29,8 @@ export interface Schedule extends Times {
 /** A job of `cron`, also in `@nestjs/schedule`. */
 export interface CronJob {
   readonly waitForCompletion?: boolean
+  /** Only its timer sets this. */
+  readonly lastExecution?: Date | null
   readonly cronTime: {
     readonly source: unknown
     readonly realDate?: boolean
@@ -45,9 +47,15 @@ interface CronerJob extends IntervalJob {
     readonly interval?: number
     readonly maxRuns?: number
     readonly startAt?: unknown
+    readonly timezone?: string
+    readonly utcOffset?: number
   }
   /** Only versions from 10 on have a method for the single date. */
-  readonly _states?: { readonly once?: { readonly getDate: () => Date } }
+  readonly _states?: {
+    readonly once?: { readonly getDate: () => Date }
+    readonly paused?: boolean
+    readonly kill?: boolean
+  }
   readonly getPattern: () => string
   readonly nextRun: (after: Date) => Date | null
 }
@@ -59,14 +67,14 @@ export interface NodeCronRules {
 
 interface NodeCronContext {
   readonly date: Date
-  readonly task?: { readonly runner?: NodeCronRules }
+  readonly task?: { readonly runner?: NodeCronRules; readonly timezone?: string }
 }
 
 /** The schedule of the first of these values that comes from a known scheduler. */
 export function scheduleOf(candidates: readonly unknown[], call: Call): Schedule {
   for (const one of candidates.filter(isObject)) {
     if ('getPattern' in one && 'nextRun' in one) return ofCroner(one as CronerJob, call)
-    if ('cronTime' in one && isObject(one.cronTime)) return ofCron(one as CronJob)
+    if ('cronTime' in one && isObject(one.cronTime)) return ofCron(one as CronJob, call)
     if ('triggeredAt' in one && 'date' in one && one.date instanceof Date)
       return ofNodeCron(one as NodeCronContext)
   }
@@ -83,25 +91,27 @@ export function checkCronVersion({ cronTime }: CronJob): void {
 /** The job itself has no next run once its last one has begun, so a copy without limits is asked. */
 function ofCroner(job: CronerJob, call: Call): Schedule {
   checkAppVersion('croner')
-  const { protect, interval = 0, maxRuns, startAt } = job.options
+  const { protect, interval = 0, maxRuns, startAt, timezone, utcOffset } = job.options
   const limits = { name: undefined, maxRuns: undefined, startAt: undefined, stopAt: undefined }
   const plan = job._states?.once?.getDate() ?? job.getPattern()
   const copy = new job.constructor(plan, { ...job.options, ...limits, interval: 0 })
   const next: Next = (afterMs) => copy.nextRun(new Date(afterMs))?.getTime()
-  const hasInterval = Boolean(startAt) && interval > 1 && typeof plan === 'string'
+  const hasInterval = interval > 1 && typeof plan === 'string'
+  const isAligned = hasInterval && Boolean(startAt) && countsFromStartAt(job, call.nowMs)
   return {
     next,
-    ...(hasInterval ? ofInterval(job, next, call) : {}),
+    sinceMs: job._states?.paused || job._states?.kill ? undefined : call.sinceMs,
+    isLocal: !timezone && typeof utcOffset !== 'number',
+    ...(isAligned ? ofInterval(job, next, call) : {}),
     noOverlap: Boolean(protect),
     onOverlap: () => typeof protect === 'function' && protect(job),
-    intervalMs: startAt ? 0 : interval * 1000,
-    runsMax: maxRuns,
+    intervalMs: hasInterval && !isAligned ? interval * 1000 : 0,
+    runsMax: typeof plan === 'string' ? maxRuns : undefined,
   }
 }
 
 /** A late tick gets the time that its pattern gives to a punctual one. */
 function ofInterval(job: CronerJob, next: Next, { nowMs, sinceMs }: Call): Schedule {
-  if (!countsFromStartAt(job, nowMs)) return { isUnaligned: true }
   const tick = tickOf(job, nowMs, sinceMs)
   return {
     pendingAtMs: tick.then((ms) => (ms === undefined ? undefined : plannedMs({ next }, ms))),
@@ -111,10 +121,11 @@ function ofInterval(job: CronerJob, next: Next, { nowMs, sinceMs }: Call): Sched
 function ofNodeCron({ date, task }: NodeCronContext): Schedule {
   checkAppVersion('node-cron')
   const { noOverlap = false, maxExecutions } = task?.runner ?? {}
-  return { atMs: date.getTime(), noOverlap, runsMax: maxExecutions || undefined }
+  const isLocal = task !== undefined && !task.timezone
+  return { atMs: date.getTime(), isLocal, noOverlap, runsMax: maxExecutions || undefined }
 }
 
-function ofCron(job: CronJob): Schedule {
+function ofCron(job: CronJob, call: Call): Schedule {
   checkCronVersion(job)
   const { cronTime, waitForCompletion = false } = job
   const { realDate, source, timeZone, utcOffset } = cronTime
@@ -124,5 +135,9 @@ function ofCron(job: CronJob): Schedule {
     const zone = typeof utcOffset === 'number' ? 'UTC' : timeZone
     return cronTime.getNextDateFrom(new Date(afterMs + offsetMs), zone).toMillis() - offsetMs
   }
-  return { next, noOverlap: waitForCompletion }
+  // Without a zone of its own, `cron` fills in that of the system.
+  const ownZone = Intl.DateTimeFormat().resolvedOptions().timeZone
+  const isLocal = typeof utcOffset !== 'number' && (timeZone ?? ownZone) === ownZone
+  const sinceMs = Number(job.lastExecution) > call.sinceMs + EARLY_MS ? call.sinceMs : undefined
+  return { next, sinceMs, isLocal, noOverlap: waitForCompletion }
 }

@@ -1,23 +1,48 @@
 // Remembers the ticks of one job in this process, and gives each its planned time. That time is a part of the job key,
-// so members that disagree about it run the job twice. This warns where that may happen. All times are Unix times.
+// so members that disagree about it would each run the job. All times are Unix times.
+//
+// Members can disagree if the schedule is unknown, or has no time zone. A run then records this *basis* of its time.
+// A *stray* run is one that another member has begun since the previous tick here, at a time without a tick here.
+// Invariant: a refused run records no basis, and so is never stray. Some members therefore keep the job running.
 
-import { warn } from '../warn.ts'
-import { mayBeTooLate, plannedMs } from './planned-time.ts'
+import { HearsayError } from '../../core/index.ts'
+import { configError } from '../../host/base/texts.ts'
+import type { Run } from '../../host/coordination/schedules/job-record.ts'
+import { find, LATE_MS_MAX, plannedMs } from './planned-time.ts'
 import { type Schedule, scheduleOf } from './schedules.ts'
+
+interface Verdict {
+  readonly skip?: Error
+  readonly refusal?: Error
+}
+
+interface Tick extends Pick<Verdict, 'refusal'> {
+  readonly plannedMs: number
+  readonly isLate: boolean
+  readonly basis?: string
+  /** Receives the latest runs of other members. */
+  readonly judge?: (runs: readonly Run[]) => Verdict
+}
+
+const UNKNOWN = 'unknown'
+/** Time zones differ by 15 minutes or more. More frequent ticks save the question to other members. */
+const ZONE_GAP_MS = 600_000
 
 export class Ticks {
   /** The highest planned time of all ticks, those by hand included. */
   latestMs = Number.NEGATIVE_INFINITY
   readonly #name: string
+  readonly #setUpMs: number
   /** When the scheduler last called, or else when the job was set up. */
   #calledMs: number
   /** The planned time of the last regular tick. A second call for that time was made by hand. */
   #lastPlannedMs: number | undefined
-  /** A job without a known schedule may tick very often, and one warning is enough. */
-  #hasWarnedOfNoSchedule = false
+  /** The time of the last tick without a known schedule that has met a stray run. */
+  #strayMs: number | undefined
 
   constructor(name: string, nowMs: number) {
     this.#name = name
+    this.#setUpMs = nowMs
     this.#calledMs = nowMs
   }
 
@@ -28,52 +53,72 @@ export class Ticks {
     return schedule
   }
 
-  /** Adds a tick, and returns its planned time. */
-  add(schedule: Schedule, nowMs: number): number {
-    this.#warnOfExtraRuns(schedule, nowMs)
-    const atMs = this.#timeOf(schedule, nowMs)
+  add(schedule: Schedule, nowMs: number): Tick {
+    const previousMs = Math.max(this.#setUpMs, this.latestMs)
+    const regularMs = this.#regularTime(schedule, nowMs)
+    // A call by hand gets the present second, so that it has a key of its own.
+    const atMs = regularMs ?? plannedMs({}, nowMs)
     this.latestMs = Math.max(this.latestMs, atMs)
-    return atMs
+    const tick = { plannedMs: atMs, isLate: nowMs - atMs > LATE_MS_MAX }
+    const strays = (runs: readonly Run[]) =>
+      runs.some((run) => run.plannedMs === atMs)
+        ? []
+        : runs.filter((run) => run.plannedMs > previousMs)
+    if (Number.isFinite(schedule.runsMax)) return { refusal: countedRuns(this.#name), ...tick }
+    if (schedule.next === undefined && schedule.atMs === undefined) {
+      const judge: Tick['judge'] = (runs) => this.#judgeUnknown(strays(runs), previousMs, atMs)
+      return { basis: UNKNOWN, judge, ...tick }
+    }
+    if (!schedule.isLocal || regularMs === undefined) return tick
+    if (atMs - previousMs < ZONE_GAP_MS) return { basis: zoneAt(atMs), ...tick }
+    return {
+      basis: zoneAt(atMs),
+      judge: (runs) => this.#judgeZone(strays(runs), schedule),
+      ...tick,
+    }
   }
 
-  /** A call by hand gets the present second, so that it has a key of its own. */
-  #timeOf(schedule: Schedule, nowMs: number): number {
-    const atMs = plannedMs(schedule, nowMs)
-    if (atMs === this.#lastPlannedMs) return plannedMs({}, nowMs)
+  #regularTime(schedule: Schedule, nowMs: number): number | undefined {
+    const foundMs = find(schedule, nowMs)
+    const atMs = foundMs === undefined ? undefined : plannedMs({ atMs: foundMs }, nowMs)
+    if (atMs === undefined || atMs === this.#lastPlannedMs) return undefined
     // A timer may ring early, and then again on time. That second call must not look as if made by hand.
     const rangEarly = atMs > Math.ceil(nowMs)
     if (!rangEarly) this.#lastPlannedMs = atMs
     return atMs
   }
 
-  /** Reports why the cluster may run this job more often than one process would. */
-  #warnOfExtraRuns(schedule: Schedule, nowMs: number): void {
-    if (Number.isFinite(schedule.runsMax)) {
-      warn(
-        'a process that starts later adds runs to maxRuns or maxExecutions',
-        `${this.#name}; end the job at a date instead`,
-        this.#name,
-      )
-    }
-    if (schedule.isUnaligned) {
-      warn(
-        'this croner counts an interval from the start of each process, so each of them may run the job',
-        `${this.#name}; install croner 9.1 or later`,
-        this.#name,
-      )
-    }
-    if (schedule.next === undefined && schedule.atMs === undefined) {
-      this.#hasWarnedOfNoSchedule ||= warn(
-        'runOnce sees no schedule, so only calls within the same second run once',
-        `${this.#name}; pass it directly to a current version of croner, node-cron, or cron without a context`,
-        this.#name,
-      )
-    } else if (mayBeTooLate(schedule, nowMs, this.#lastPlannedMs)) {
-      warn(
-        'a job began over four minutes after its planned time, so it may run twice',
-        `${this.#name}; unless it was started by hand, check what paused this process`,
-        this.#name,
-      )
-    }
+  /** One such tick may only be late, as behind a wrapper that hides its scheduler. Two in a row have another schedule. */
+  #judgeUnknown(strays: readonly Run[], previousMs: number, atMs: number): Verdict {
+    const stray = strays.find(({ basis }) => basis === UNKNOWN)
+    if (stray === undefined) return {}
+    const isAgain = this.#strayMs === previousMs
+    this.#strayMs = atMs
+    const text = `runOnce ${this.#name}: its schedule is unknown, and ${stray.member} has run it at another time`
+    if (!isAgain) return { skip: new HearsayError('HEARSAY_TIMEOUT', text, { reason: 'busy' }) }
+    const advice = 'pass the function directly to croner, cron or node-cron, and not to setInterval'
+    return { refusal: configError(`${text}; ${advice}`) }
   }
+
+  #judgeZone(strays: readonly Run[], { next }: Schedule): Verdict {
+    const stray = strays.find(
+      ({ basis, plannedMs: ms }) =>
+        basis !== undefined && basis !== UNKNOWN && basis !== zoneAt(ms) && next?.(ms - 1) !== ms,
+    )
+    if (stray === undefined) return {}
+    const zones = `${stray.member} has run it in ${stray.basis}, and this process has ${zoneAt(stray.plannedMs)}`
+    const text = `runOnce ${this.#name}: its schedule has no time zone; ${zones}; name the zone in the schedule`
+    return { refusal: configError(text) }
+  }
+}
+
+function zoneAt(unixMs: number): string {
+  const hours = Number((-new Date(unixMs).getTimezoneOffset() / 60).toFixed(2))
+  return `UTC${hours < 0 ? '' : '+'}${hours}`
+}
+
+export function countedRuns(job: string): Error {
+  return configError(
+    `${job}: each process counts maxRuns or maxExecutions from its own start, which adds runs; end the job at a date instead`,
+  )
 }

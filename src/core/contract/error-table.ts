@@ -107,7 +107,7 @@ export const errorTable = {
     },
   },
   HEARSAY_JOB_FAILED: {
-    cause: 'The job that `once` waited for threw in a call without `wait`.',
+    cause: 'The job of this key has thrown in another call of `once`, which had no `wait`.',
     retry: 'It fails again until `ttlMs` is over, because the job key stays taken.',
     next: 'Read the log of the member that ran it. Pass `wait: true` on all members, so that another one repeats a failed job.',
   },

@@ -74,7 +74,7 @@ export interface OnceOptions extends ClaimOptions, LeaseOptions {
   /**
    * True: the call resolves only after some member has finished the job without an error. After a crash, an abort or an
    * error, a waiting member runs it again from the start. The call rejects if its own run throws, or aborts three
-   * times. It rejects with `HEARSAY_JOB_FAILED` if the job threw in a call without `wait`. It also waits while too few
+   * times. It also waits while too few
    * members vote, for ever unless `timeoutMs` is given. Default false.
    */
   readonly wait?: boolean | undefined
@@ -108,7 +108,8 @@ export interface NodeOnce {
   /**
    * Runs a job unless another call, on any member, has taken the key. If this process fails during the run, the key
    * becomes free again.
-   * If the job throws, the call rejects, and without `wait` the key stays taken. Rejects with `HEARSAY_NO_QUORUM` if
+   * If the job throws, the call rejects, and without `wait` the key stays taken: later calls reject with `HEARSAY_JOB_FAILED`.
+   * Rejects with `HEARSAY_NO_QUORUM` if
    * too few members vote. Rejects with `HEARSAY_TIMEOUT` if this node has not joined within 10 seconds, or
    * [the vote stays undecided](guarantees/jobs.md). `timeoutMs` and `signal` end the wait for the key, and leave it free.
    * A job that has begun goes on. A key has up to 1024 characters.

@@ -3,6 +3,7 @@
 
 import { checkWaiting, configError, isObject } from './arguments.ts'
 import { nearest } from './suggest.ts'
+import { visible } from './visible.ts'
 
 const WRITE = ['acks', 'timeoutMs'] as const
 const CLAIM = ['quorum', 'ttlMs', 'timeoutMs', 'signal'] as const
@@ -55,7 +56,7 @@ const NAMES = {
   holder: WAITING,
   jobHistory: WAITING,
   runOnce: SCHEDULE,
-  runCronJobsOnce: [...SCHEDULE, 'requireNames'],
+  runCronJobsOnce: [...SCHEDULE, 'requireNames', 'allowIntervals'],
   runCoordinator: ['quorum'],
   expressStore: WINDOW_STORE,
   honoStore: WINDOW_STORE,
@@ -96,7 +97,7 @@ export function checkNames(call: keyof typeof NAMES, options: unknown): void {
   const known: readonly string[] = NAMES[call]
   const unknown = Object.keys(options).filter((key) => !known.includes(key))
   if (unknown.length === 0) return
-  const problems = unknown.map((key) => unknownOption(key, known))
+  const problems = unknown.map((key) => unknownOption(visible(key), known))
   throw configError(`${problems.join('; ')} (the options are ${known.join(', ')})`, problems)
 }
 

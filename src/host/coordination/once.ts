@@ -36,19 +36,25 @@ export class Once implements Pick<NodeOnce, 'once' | 'claim'> {
     const { host, pauses } = this.#leases
     const { ttlMs, wait = false } = options
     const waiting = remaining(host.clock, options)
-    for (let abortedRuns = 1; ; abortedRuns++) {
+    for (let abortedRuns = 0; ; ) {
       // A spread would make new hidden classes for each call, which its lease keeps.
       const call = Object.assign({}, options, waiting(), { kind: 'once', name: key, key } as const)
       const taken = await (wait ? this.#leases.awaitEnd(call) : this.#leases.acquire(call, ttlMs))
       if (!(taken instanceof Lease)) {
-        if (wait && taken.hasFailed) throw failedElsewhere(taken, host.clock.now())
+        if (taken.hasFailed) throw failedElsewhere(taken, host.clock.now())
         return { ran: false, by: taken.holder }
+      }
+      // A job that has won together with this one may have blocked the process, or called `leave()`.
+      if (taken.loss !== undefined || pauses.ended !== undefined) {
+        taken.release()
+        continue
       }
       Reflect.get(options, ON_LEASE)?.(taken)
       const end = UNCOUNTED in options ? () => {} : this.#activity.jobs.beginRun('once', key)
       const { value, isFinished } = await runJob(job, taken, { ttlMs, wait }, end)
       if (isFinished || !wait || taken.isDeclined) return { ran: true, by: host.selfName, value }
-      if (abortedRuns === ABORTED_RUNS_MAX || pauses.ended !== undefined) throw taken.signal.reason
+      if (++abortedRuns === ABORTED_RUNS_MAX || pauses.ended !== undefined)
+        throw taken.signal.reason
     }
   }
 }

@@ -91,7 +91,8 @@ export class Singletons {
 
   async #hold(task: Task, lease: Lease): Promise<void> {
     this.#leaseByTask.set(task, lease)
-    if (this.#mayRun(task) && !lease.wasAborted) await this.#run(task, lease)
+    const isHeld = !lease.wasAborted && !lease.loss && !this.#parts.leases.pauses.ended
+    if (this.#mayRun(task) && isHeld) await this.#run(task, lease)
     this.#leaseByTask.delete(task)
     lease.release()
     await this.#parts.leases.pauses.pause(YIELD_MS, { signal: task.stopped })

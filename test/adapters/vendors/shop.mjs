@@ -147,7 +147,7 @@ async function simulate() {
   await cluster.run(3000)
   const job = ({ signal }) => once(signal, 'abort')
   for (const one of cluster.nodes) {
-    void runOnce(one, 'import', job, { withSignal: true })(tickOf(1))
+    void runOnce(one, 'import', job, { withSignal: true, takeOver: false })(tickOf(1))
     await cluster.run(500)
   }
   void first.leave()

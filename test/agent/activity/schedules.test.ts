@@ -83,8 +83,10 @@ test('the API and the JSON of jobs have the runs, without the text of an error',
   }
 })
 
-test('doctor names the failing job, in a note, which changes no exit code', async () => {
-  const { findings } = JSON.parse((await agent.ask('doctor -o json')).out)
+test('doctor names the failing job, in a warning, and exits with 1', async () => {
+  const { exit, out } = await agent.ask('doctor -o json')
+  const { findings } = JSON.parse(out)
+  expect(exit).toBe(1)
   const message = expect.stringContaining('run of bill\\u{1b}[2J failed with E_LOGIN on shop')
-  expect(findings).toContainEqual(expect.objectContaining({ severity: 'note', message }))
+  expect(findings).toContainEqual(expect.objectContaining({ severity: 'warning', message }))
 })

@@ -12,6 +12,17 @@ import { healthyDay } from './healthy-day.ts'
 import { SCENES } from './scenes.ts'
 import { doctorOn, runSteps, stageOf } from './stage.ts'
 
+/** No caller sees these, so doctor warns on every member. */
+const LOSSES: readonly Fault[] = [
+  'listener',
+  'schema',
+  'reader',
+  'tick',
+  'unawaited',
+  'merge',
+  'schedule',
+]
+
 test.each(Object.keys(SCENES) as Fault[])(
   'doctor on another member names the fault %s until it has ended',
   async (fault) => {
@@ -27,7 +38,8 @@ test.each(Object.keys(SCENES) as Fault[])(
       { message: expect.stringMatching(finding), page: `docs/${faultTable[fault].page}` },
     ])
     const isElsewhere = found.every(({ message }) => !message.includes(' on n1 '))
-    if (fault in countedFaults) expect(isHealthy(found)).toBe(isElsewhere)
+    const isLoss = LOSSES.includes(fault)
+    if (isLoss || fault in countedFaults) expect(isHealthy(found)).toBe(isElsewhere && !isLoss)
 
     await cluster.complete(Promise.resolve(play.end?.()))
     await cluster.run(RECENT_MS + 90_000)

@@ -22,21 +22,18 @@ function linesOf(faultsByMember: Record<string, string[]>, silent: string[] = []
   )
 }
 
-test('only the faults of the cluster that the asked member has itself change the exit code', () => {
+test('one case changes the exit code if it is a sure loss, or a fault of the cluster on the asked member', () => {
   const warned = (member: string) =>
     linesOf({ ann: [], [member]: Object.keys(countedFaults) }).flatMap(
       (line) => /^(?:warning|error) (\S+):/.exec(line)?.[1] ?? [],
     )
-  expect(warned('ann').sort()).toEqual([
-    'clock',
-    'key',
-    'label',
-    'name',
-    'overload',
-    'room',
-    'version',
-  ])
-  expect(warned('bob')).toEqual([])
+  const losses = warned('bob')
+  expect(losses.toSorted()).toEqual(['merge', 'reader', 'tick', 'unawaited'])
+  expect(
+    warned('ann')
+      .filter((fault) => !losses.includes(fault))
+      .sort(),
+  ).toEqual(['clock', 'key', 'label', 'name', 'overload', 'room', 'version'])
 })
 
 test('a silent member is called unknown, not fine', () => {

@@ -1,7 +1,7 @@
 // One scene for each row of the table of faults. It causes the fault away from n1, where doctor runs.
 // faults.test.ts plays them for doctor, and test/interop/fault-alerts.test.ts for the alerts.
 
-import { onTestFinished, vi } from 'vitest'
+import { vi } from 'vitest'
 import { runOnce } from '../../../src/adapters/once.ts'
 import { FileContents } from '../../../src/core/index.ts'
 import { Store } from '../../../src/core/state/store.ts'
@@ -26,14 +26,10 @@ const onN3 =
   (name: string): typeof options =>
     name === 'n3' ? options : {}
 
-/** Returns what node-cron gives to a task on a day. That is not the present one, so each call would warn. */
-function quietTicks() {
-  const warnings = vi.spyOn(process, 'emitWarning').mockImplementation(ignore)
-  onTestFinished(() => warnings.mockRestore())
-  return (day: number) => {
-    const date = new Date(Date.UTC(2200, 0, day))
-    return { date, triggeredAt: date }
-  }
+/** What node-cron gives to a task on this day. */
+function tickOf(day: number) {
+  const date = new Date(Date.UTC(2200, 0, day))
+  return { date, triggeredAt: date }
 }
 
 function alive(node: string, versions: readonly number[]): Uint8Array {
@@ -47,13 +43,15 @@ function alive(node: string, versions: readonly number[]): Uint8Array {
 
 export const SCENES: Readonly<Record<Fault, Scene>> = {
   listener: {
-    finding: /threw: 2 times in 10s on n3 \(topic orders, last \d+s ago\)$/,
+    steps: 3,
+    finding: /threw: 3 times in 20s on n3 \(topic orders, last \d+s ago\)$/,
     async begin({ cluster, n2, n3 }) {
       await cluster.complete(n3.topic('orders').subscribe(fail))
       return { step: () => n2.topic('orders').publish('') }
     },
   },
   schema: {
+    steps: 3,
     alsoFires: ['FaultLasts gap'],
     finding: /on n3 \(topic orders/,
     async begin({ cluster, n2, n3 }) {
@@ -147,6 +145,13 @@ export const SCENES: Readonly<Record<Fault, Scene>> = {
   'job-error': {
     finding: /on n3 \(report \*/,
     begin: ({ n3 }) => ({ step: (at) => n3.once(`report ${at}`, fail, { ttlMs: 3_600_000 }) }),
+  },
+  tick: {
+    finding: /on n3 \(report/,
+    begin({ cluster, n3 }) {
+      const tick = runOnce(n3, 'report', (_: object) => {}, { quorum: 4 })
+      return { step: (at) => tick(tickOf(at + 1)), end: () => cluster.start('n4').ready() }
+    },
   },
   lease: {
     finding: /on n3 \(lock import/,
@@ -350,7 +355,6 @@ export const SCENES: Readonly<Record<Fault, Scene>> = {
   skipped: {
     finding: /report has skipped 2 ticks behind its run of 2200-01-01T00:00:00Z on n3/,
     async begin({ cluster, n2, n3 }) {
-      const tickOf = quietTicks()
       let end = ignore
       const hang = (_: object) => new Promise<void>((resolve) => (end = resolve))
       const skips = runOnce(n2, 'report', hang, { noOverlap: true })
@@ -363,7 +367,7 @@ export const SCENES: Readonly<Record<Fault, Scene>> = {
     finding: /^no living member has the job report$/,
     async begin({ cluster, n3 }) {
       const n4 = cluster.start('n4')
-      await cluster.complete(runOnce(n4, 'report', (_: object) => {})(quietTicks()(1)))
+      await cluster.complete(runOnce(n4, 'report', (_: object) => {})(tickOf(1)))
       await cluster.complete(n4.leave())
       return { end: () => void runOnce(n3, 'report', ignore) }
     },
@@ -372,10 +376,9 @@ export const SCENES: Readonly<Record<Fault, Scene>> = {
     finding: /report was lost on n4/,
     steps: 6,
     async begin({ cluster, n3 }) {
-      const tickOf = quietTicks()
       const n4 = cluster.start('n4')
       await cluster.complete(n4.ready())
-      const stays = runOnce(n3, 'report', (_: object) => {})
+      const stays = runOnce(n3, 'report', (_: object) => {}, { takeOver: false })
       void runOnce(n4, 'report', (_: object) => never())(tickOf(1))
       await cluster.run(4000)
       void stays(tickOf(1))

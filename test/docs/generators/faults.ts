@@ -20,12 +20,13 @@ const COUNTED = `## Errors, refusals and losses
 
 A finding names the members, the count, and the latest topics, maps or locks. It ends ten minutes after the last case, or with that process.
 It is a note, which leaves the exit code alone. Those with ▲ are warnings if the asked member has them.
+Those with ● lose work that no caller sees. They are warnings from the given number of cases on any one member, and \`doctor\` then exits with 1.
 
 \`HearsayFaultLasts\` fires when one member counts three cases in five minutes, for ten minutes on end. Its label \`fault\` is the name of the finding.`
 
 const CONDITIONS = `## Conditions
 
-These findings last as long as their cause. \`schedule\`, \`skipped\` and \`unscheduled\` are notes, and the others are warnings or errors.`
+These findings last as long as their cause. \`skipped\` and \`unscheduled\` are notes, and the others are warnings or errors.`
 
 const UNSEEN = `## What hearsay does not report
 
@@ -37,7 +38,7 @@ const UNSEEN = `## What hearsay does not report
 /** The whole page. */
 export function faultsPage(): string {
   const counted = Object.entries(countedFaults).map(([name, row]) =>
-    line(`\`${name}\`${row.warns ? ' ▲' : ''}`, row),
+    line(`\`${name}\`${row.warns ? ' ▲' : ''}${row.lostFrom ? ` ● ${row.lostFrom}` : ''}`, row),
   )
   const others = Object.entries<Row>(conditions).map(([name, row]) => line(`\`${name}\``, row))
   return [HEAD, COUNTED, table(counted), CONDITIONS, table(others), UNSEEN].join('\n\n')

@@ -57,7 +57,8 @@ async function rigWith(options: ScheduleOptions, tookMs: number, { nodes = 3 } =
 }
 
 test.each([
-  ['leave', TAKE_OVER],
+  ['leave', {}],
+  ['kill', {}],
   ['kill', TAKE_OVER],
   ['kill', { ...TAKE_OVER, noOverlap: true }],
   ['kill', { ...TAKE_OVER, quorum: 2 }],
@@ -72,12 +73,12 @@ test.each([
 })
 
 test('without takeOver, one later member reports the loss', async () => {
-  await using rig = await rigWith({}, MINUTE_MS)
+  await using rig = await rigWith({ takeOver: false }, MINUTE_MS)
   await rig.begin(['n1'])
   await rig.deploy('kill')
   await rig.cluster.run(2 * MINUTE_MS)
   expect([rig.begun, rig.lost()]).toEqual([['n1'], 1])
-  expect(rig.lines.filter((line) => line.includes('set takeOver'))).toHaveLength(1)
+  expect(rig.lines.filter((line) => line.includes('by hand'))).toHaveLength(1)
 })
 
 test.each([
@@ -259,7 +260,7 @@ test.each([
 })
 
 test('jobs that the application has dropped are freed, and a kept one still reports losses', async () => {
-  await using rig = await rigWith({}, MINUTE_MS)
+  await using rig = await rigWith({ takeOver: false }, MINUTE_MS)
   const node = rig.cluster.node('n2')
   const kept = rig.schedule(node)
   const jobs = Array.from({ length: 300 }, (_, at) => {
@@ -277,7 +278,7 @@ test('jobs that the application has dropped are freed, and a kept one still repo
 })
 
 test('a job still reports losses after further ones of its name were dropped', async () => {
-  await using rig = await rigWith({}, MINUTE_MS)
+  await using rig = await rigWith({ takeOver: false }, MINUTE_MS)
   const node = rig.cluster.node('n2')
   const kept = rig.schedule(node)
   for (let at = 0; at < 50; at++) rig.schedule(node)

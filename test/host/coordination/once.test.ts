@@ -95,7 +95,7 @@ describe('the key of a job', () => {
     await rig.cluster.close()
   })
 
-  test('stays taken if the job throws, and the call rejects with its error', async () => {
+  test('stays taken if the job throws, the call rejects with its error, and so does a later call', async () => {
     const { cluster } = await OnceRig.make({ nodes: 3, seed: 11 })
     const fail = () => Promise.reject(new RangeError('no paper'))
     await expect(
@@ -104,7 +104,7 @@ describe('the key of a job', () => {
     const again = cluster
       .node('n2')
       .once('report', () => expect.unreachable(), { ttlMs: 3_600_000 })
-    expect(await cluster.complete(again)).toEqual({ ran: false, by: 'n1' })
+    await expect(cluster.complete(again)).rejects.toThrow('once report: the job threw on n1')
     await cluster.close()
   })
 

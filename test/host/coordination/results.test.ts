@@ -123,8 +123,10 @@ test.each([
   [{ takeOver: true }, 'kill', 2, 0],
   [{ takeOver: true, noOverlap: true }, 'leave', 2, 0],
   [{ takeOver: true }, 'throw', 1, 0],
-  [{}, 'kill', 1, 1],
-  [{}, 'leave', 1, 1],
+  [{}, 'kill', 2, 0],
+  [{}, 'leave', 2, 0],
+  [{ takeOver: false }, 'kill', 1, 1],
+  [{ takeOver: false }, 'leave', 1, 1],
   [{}, 'throw', 1, 0],
 ])('a scheduled job with %j, after a %s: %i runs, %i lost', async (options, end, runs, lost) => {
   const lines: string[] = []
@@ -143,5 +145,5 @@ test.each([
   await cluster.run(35_000)
   expect([runners.length, errors.length]).toEqual([runs, end === 'throw' ? 1 : 0])
   expect(cluster.nodes.filter((node) => node.metrics().jobs_lost_total === 1)).toHaveLength(lost)
-  expect(lines.filter((line) => line.includes('set takeOver'))).toHaveLength(lost)
+  expect(lines.filter((line) => line.includes('by hand'))).toHaveLength(lost)
 })

@@ -12,7 +12,7 @@ const JOBS = 6
 const LONG_WORK_MS = [12_000, 40_000, 90_000]
 const WORK_MS = [0, 50, 3000, ...LONG_WORK_MS]
 const BEFORE_FAULT_MS = 6000
-/** Planned times count from here. Those in the past of the real clock would cause a warning. */
+/** Planned times count from here. Those in the past of the real clock would count as late. */
 const EPOCH_MS = Date.UTC(2200, 0)
 /** The other schedulers ring so much later, so that the member which a fault is about to strike gets the run. */
 const LATER_MS = 300
@@ -124,8 +124,15 @@ function drawJob(world: World, random: Random, name: string): Job {
 
 function schedule(world: World, job: Job, run: Run): void {
   const { name, takeOver, withSignal, noOverlap } = job
-  const options = { takeOver, withSignal, noOverlap, onSkip: () => world.count('skipped run') }
-  const start = (given: Partial<ScheduledRun>) => work(world, job, run, given)
+  // The last two jobs rely on the default.
+  const given = takeOver && /[45]$/.test(name) ? undefined : takeOver
+  const options = {
+    takeOver: given,
+    withSignal,
+    noOverlap,
+    onSkip: () => world.count('skipped run'),
+  }
+  const start = (passed: Partial<ScheduledRun>) => work(world, job, run, passed)
   job.ringByRun.set(run, runOnce(run.node, name, start, options))
 }
 

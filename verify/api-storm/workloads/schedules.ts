@@ -1,5 +1,5 @@
-// Checks scheduled jobs that a deployment cuts off. With `takeOver` each finishes once, even if all members
-// that saw it begin are gone. Without it, one member counts the loss.
+// Checks scheduled jobs that a deployment cuts off. By default each finishes once, even if all members
+// that saw it begin are gone. With `takeOver: false`, one member counts the loss.
 
 import { runOnce } from 'hearsay/once'
 import { pick } from '../plan.ts'
@@ -9,12 +9,10 @@ import { isCalm, isUndisturbed } from './conditions.ts'
 const JOBS = 4
 /** Jobs that end during the leave, soon after it, and after the whole deployment. */
 const WORK_MS = [3000, 10_000, 40_000]
-/** Planned times count from here. Those in the past of the real clock would cause a warning. */
+/** Planned times count from here. Those in the past of the real clock would count as late. */
 const EPOCH_MS = Date.UTC(2200, 0)
 /** The schedulers of the other members ring so much later, so that the leaving one gets the job. */
 const LATER_MS = 300
-/** A member whose scheduler rings after a run was cut off finds the key free, and runs the job itself. */
-const LATE_TICK_MS = 2500
 
 interface JobRun {
   readonly run: Run
@@ -61,7 +59,7 @@ export const schedules: MakeWorkload = (world, random) => {
 
   function schedule(job: Job, run: Run): (context: object) => Promise<void> {
     const { name, takeOver, withSignal } = job
-    const options = { takeOver, onSkip: () => world.count('skipped run') }
+    const options = { takeOver: takeOver && undefined, onSkip: () => world.count('skipped run') }
     if (!withSignal) return runOnce(run.node, name, (_: object) => work(job, run), options)
     return runOnce(run.node, name, ({ signal }) => work(job, run, signal), {
       withSignal,
@@ -110,9 +108,8 @@ function checkJob(world: World, { name, runs, takeOver, workMs }: Job): void {
   // A process that is killed just as it finishes cannot report that.
   const isOnce = runs.slice(1).every((next, at) => {
     const { abortedMs, finishedMs, run } = runs[at] as JobRun
-    const mayRepeat = takeOver || next.fromMs < fromMs + LATE_TICK_MS + world.slackMs
     return (
-      mayRepeat &&
+      takeOver &&
       Math.min(abortedMs, run.exitMs) <= next.fromMs &&
       (finishedMs === NEVER || run.isKilled)
     )

@@ -9,7 +9,7 @@ import { listOf } from '../../base/fields.ts'
 import type { TableHost } from '../hand-over/table.ts'
 import { HistoryQuery } from './history-query.ts'
 import { HistoryReports } from './history-reports.ts'
-import { recordOf } from './job-record.ts'
+import { type Run, recordOf } from './job-record.ts'
 import { RECORDS_MAX } from './job-records.ts'
 import { OwnRuns } from './own-runs.ts'
 import { readRecord, writeRecord } from './record-format.ts'
@@ -82,6 +82,10 @@ export class Histories {
   receiveDeparted(written: unknown): void {
     for (const one of listOf(written, RECORDS_MAX))
       this.#table.writeRecord(readRecord(one, this.#host.clock.now()))
+  }
+
+  recentRuns(job: string): Promise<readonly Run[]> {
+    return this.#query.recentRuns(job)
   }
 
   /** For `jobHistory`. Other copies of the package call this too. */

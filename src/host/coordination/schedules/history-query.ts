@@ -12,7 +12,7 @@ import type { TableHost } from '../hand-over/table.ts'
 import { ASK_MS } from '../hand-over/times.ts'
 import { KEY_LENGTH_MAX } from '../leases/protocol/claim-messages.ts'
 import { historiesOf } from './history-reports.ts'
-import type { JobRecord } from './job-record.ts'
+import type { JobRecord, Run } from './job-record.ts'
 import { readRecord, writeRecord } from './record-format.ts'
 import { REPLICAS } from './run-notes.ts'
 import type { ScheduleTable } from './schedule-table.ts'
@@ -59,6 +59,17 @@ export class HistoryQuery {
         return () => ended.abort()
       },
     })
+  }
+
+  /** The latest runs in the first record to be had. Empty if no owner answers. */
+  async recentRuns(job: string): Promise<readonly Run[]> {
+    const own = await this.#readHere(job)
+    const owners = this.#ownersOf(job, own)
+    const asking = owners.includes(this.#host.selfName)
+      ? []
+      : owners.map((one) => this.#ask(one, job))
+    const [first] = await Promise.any(asking).catch(() => [])
+    return [...(own?.runs ?? []), ...(first?.runs ?? [])]
   }
 
   async #askOwners(job: string): Promise<JobHistory | undefined> {

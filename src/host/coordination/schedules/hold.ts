@@ -35,7 +35,16 @@ export interface HoldParts {
 
 /** A cut-off node looks for a quorum at this interval, so that a stall uses up no more of the note than it lasts. */
 const RETRY_MS = 5000
-const OPEN = { starts: 0, leaves: 0, isOver: false, isLost: false, untilMs: 0 }
+/** It has every field that a merge sets, since a spread that adds one costs each note a hidden class. */
+const OPEN = {
+  starts: 0,
+  leaves: 0,
+  declined: 0,
+  isOver: false,
+  isLost: false,
+  mayHaveRun: undefined,
+  untilMs: 0,
+}
 
 export class Hold implements Expiring {
   heapIndex = 0
@@ -79,10 +88,16 @@ export class Hold implements Expiring {
   /** Resolves when most replicas have counted a start here. The job may end this process with its first statement. */
   async countStart(): Promise<void> {
     const { histories, selfName } = this.#parts
-    if (this.#note.starts > 0) histories.recordLoss(this.#note)
+    if (this.#note.starts > this.#note.declined) histories.recordLoss(this.#note)
     this.#isRunning = true
     this.#write({ starts: this.#note.starts + 1, runner: selfName })
     if (this.#parts.isLeaving()) this.leave()
+    await this.history()
+  }
+
+  /** Resolves when most replicas know that the job has not begun after the start that was counted here. */
+  async decline(): Promise<void> {
+    this.#write({ declined: this.#note.starts })
     await this.history()
   }
 
@@ -93,9 +108,9 @@ export class Hold implements Expiring {
   }
 
   /** Adds a start on this member to the history of the job. */
-  record(token: number): EndRun {
+  record(token: number, basis?: string): EndRun {
     const { job, plannedMs, starts: attempt } = this.#note
-    return this.#parts.histories.ownRuns.begin(job, { plannedMs, attempt, token })
+    return this.#parts.histories.ownRuns.begin(job, { plannedMs, attempt, token, basis })
   }
 
   /** Adds to the history that `noOverlap` has skipped this run. */

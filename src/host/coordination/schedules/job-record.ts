@@ -19,6 +19,8 @@ export interface Run extends Pick<JobRun, 'member' | 'plannedMs' | 'result'> {
   readonly attempt: number
   /** The token of its key, which no other run has. A report of a loss lacks it, and a member of 0.10.0 drops it. */
   readonly token?: number | undefined
+  /** What its planned time depends on, if members may differ in that (adapters/once/ticks.ts). */
+  readonly basis?: string | undefined
   readonly startMs: Millis
   /** Until its end or its last sign of life. Undefined if only its loss was reported: `startMs` is an estimate then. */
   readonly forMs: Millis | undefined

@@ -130,7 +130,7 @@ export class OpenRuns implements Part {
     const isElsewhere = ({ runner = selfName }: Note) =>
       runner !== selfName && (roster.names.has(runner) || roster.leaves.has(runner))
     const noted = notes.open(this.now()).filter((note) => !isElsewhere(note))
-    // Nest without `waitForCompletion` closes the note of a run that is still at work.
+    // A runner has dropped its note if other members own the row.
     const unfinished = [...noted, ...this.histories.ownRuns.open()]
     for (const { job, plannedMs } of unfinished) {
       if (handOver.placement.owners(job, REPLICAS).some((name) => name !== selfName)) continue

@@ -34,7 +34,7 @@ export class OwnRuns {
     this.#renewal = new Deadline(parts.clock, () => this.#renew())
   }
 
-  begin(job: string, start: Pick<Run, 'plannedMs' | 'attempt' | 'token'>): EndRun {
+  begin(job: string, start: Pick<Run, 'plannedMs' | 'attempt' | 'token' | 'basis'>): EndRun {
     const { clock, isLeaving, selfName: member, write } = this.#parts
     const startMs = clock.now()
     const own: OwnRun = {

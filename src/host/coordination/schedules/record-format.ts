@@ -19,6 +19,8 @@ import {
 } from './job-record.ts'
 import { readSkips } from './skips.ts'
 
+const BASIS_LENGTH_MAX = 32
+
 export function writeRecord(record: JobRecord, nowMs: Millis): object {
   const { job, sinceMs, untilMs, isRecurring, skips } = record
   const ageOf = (ms: Millis) => Math.max(0, Math.floor(nowMs - ms))
@@ -52,13 +54,15 @@ export function readRecord(value: unknown, nowMs: Millis): JobRecord {
 
 /** Undefined for a result that only a later release knows. */
 function readRun(value: unknown, nowMs: Millis): Run | undefined {
-  const { member, plannedMs, attempt, token, ageMs, forMs, result, errorType } = fieldsOf(value)
+  const { member, plannedMs, attempt, token, basis, ageMs, forMs, result, errorType } =
+    fieldsOf(value)
   if (!Object.hasOwn(STATE_BY_RESULT, textOf(result))) return undefined
   return {
     member: textOf(member),
     plannedMs: numberOf(plannedMs, -DATE_MS_MAX, DATE_MS_MAX),
     attempt: numberOf(attempt, 0, Number.MAX_SAFE_INTEGER),
     token: token === undefined ? undefined : numberOf(token, 0, Number.MAX_SAFE_INTEGER),
+    basis: basis === undefined ? undefined : textOf(basis, BASIS_LENGTH_MAX),
     startMs: nowMs - numberOf(ageMs, 0, DATE_MS_MAX),
     forMs: forMs === undefined ? undefined : numberOf(forMs, 0, DATE_MS_MAX),
     result: result as Run['result'],

@@ -25,10 +25,12 @@ export interface PlannedRun {
 
 /** The counts that limit the repeats of a run. */
 interface RunCounts {
-  /** How often it has begun. A punctual first try counts only with `takeOver`. */
+  /** How often a member was about to begin it. */
   readonly starts: number
   /** How often its process called `leave()` while it was at work. */
   readonly leaves: number
+  /** The latest of the starts whose member gave the key back before the job began; 0 if none has. */
+  readonly declined: number
 }
 
 /** What the replicas know of a run. */
@@ -61,7 +63,7 @@ export const JOBS_MAX = 10_000
 const OPEN_MAX = 100
 const OVER_MAX = 8
 const NOTES_MAX = 10_000
-const NEWS = ['isOver', 'isLost', 'starts', 'leaves'] as const
+const NEWS = ['isOver', 'isLost', 'starts', 'leaves', 'declined'] as const
 
 export class RunNotes {
   readonly rows = new ExpiringRows<JobRow>(JOBS_MAX)
@@ -116,6 +118,7 @@ export function joined(known: Note, note: Note): Note {
     dueMs: known.dueMs,
     starts: Math.max(known.starts, note.starts),
     leaves: Math.max(known.leaves, note.leaves),
+    declined: Math.max(known.declined, note.declined),
     isOver: known.isOver || note.isOver,
     isLost: known.isLost || note.isLost,
     mayHaveRun: known.mayHaveRun ?? note.mayHaveRun,
@@ -145,7 +148,15 @@ export function writeNotes(notes: readonly Note[], nowMs: Millis): object[] {
 export function readNotes(value: unknown, nowMs: Millis): readonly Note[] {
   return listOf(value, NOTES_MAX).map((note) => {
     const { job, plannedMs, noOverlap, isOver, ttlMs } = fieldsOf(note)
-    const { ageMs = 0, isLost, mayHaveRun, runner, starts = 0, leaves = 0 } = fieldsOf(note)
+    const {
+      ageMs = 0,
+      isLost,
+      mayHaveRun,
+      runner,
+      starts = 0,
+      leaves = 0,
+      declined = 0,
+    } = fieldsOf(note)
     return {
       job: textOf(job, KEY_LENGTH_MAX),
       plannedMs: numberOf(plannedMs, -DATE_MS_MAX, DATE_MS_MAX),
@@ -154,6 +165,7 @@ export function readNotes(value: unknown, nowMs: Millis): readonly Note[] {
       runner: runner === undefined ? undefined : textOf(runner),
       starts: numberOf(starts, 0, Number.MAX_SAFE_INTEGER),
       leaves: numberOf(leaves, 0, Number.MAX_SAFE_INTEGER),
+      declined: numberOf(declined, 0, Number.MAX_SAFE_INTEGER),
       isOver: isOver === true,
       isLost: isOver === true && isLost === true,
       mayHaveRun: mayHaveRun === true || undefined,

@@ -14,14 +14,19 @@ interface Row {
   readonly page: string
 }
 
-/** A fault that happens, and that `Faults` counts. Its finding is a note. */
+/** A fault that happens, and that `Faults` counts. Its finding is a note by default. */
 export interface CountedRow extends Row {
   readonly fix: string
   /** The core or the transport counts it in `metrics`. Other faults need a call of `Faults.count`. */
   readonly isSampled?: true
   /** A fault of the cluster: on the member that `doctor` asks, its finding is a warning. */
   readonly warns?: true
+  /** Work is lost, and no caller sees that. From so many cases on any one member, its finding is a warning. */
+  readonly lostFrom?: number
 }
+
+/** A busy service meets a bad message now and then. The alert for a lasting fault allows as many. */
+const NOT_RARE = 3
 
 const drops = (reasons: string) => reasons.split(' ').map((reason) => `rx_drop_${reason}_total`)
 
@@ -32,6 +37,7 @@ const counted = {
     metrics: ['listener_errors_total'],
     alerts: [LASTING],
     page: 'troubleshooting/messages.md',
+    lostFrom: NOT_RARE,
   },
   schema: {
     says: 'a schema or codec refused a message on arrival',
@@ -39,6 +45,7 @@ const counted = {
     metrics: ['invalid_messages_total'],
     alerts: [LASTING],
     page: 'troubleshooting/messages.md',
+    lostFrom: NOT_RARE,
   },
   publish: {
     says: 'a published message failed for at least one member',
@@ -67,6 +74,7 @@ const counted = {
     metrics: ['events_dropped_total', 'state_watch_dropped_total', 'state_watch_gaps_total'],
     alerts: [LASTING],
     page: 'limits.md',
+    lostFrom: 1,
   },
   queue: {
     says: 'a full queue refused a message or call',
@@ -110,6 +118,14 @@ const counted = {
     alerts: ['HearsayJobFailed'],
     page: 'troubleshooting/jobs.md',
   },
+  tick: {
+    says: 'a scheduled run was left out, because the members did not decide who runs it',
+    fix: '`hearsay jobs` shows whether another member has run it; the log of that member has the cause',
+    metrics: ['jobs_without_quorum'],
+    alerts: ['HearsayNoQuorum'],
+    page: 'troubleshooting/jobs.md#a-job-never-ran',
+    lostFrom: 1,
+  },
   lease: {
     says: 'a job or lock lost its key while it ran',
     fix: 'check the network, or raise leaseMs if the process was blocked',
@@ -151,6 +167,7 @@ const counted = {
     metrics: [],
     alerts: [LASTING],
     page: 'troubleshooting/values.md',
+    lostFrom: 1,
   },
   unreadable: {
     says: 'a schema or codec could not read a shared value',
@@ -172,6 +189,7 @@ const counted = {
     metrics: [],
     alerts: [LASTING],
     page: 'troubleshooting/values.md',
+    lostFrom: 1,
   },
   room: {
     says: 'state of other members was rejected because the member holds too much',

@@ -125,7 +125,10 @@ test.each([
   ['during its work', { tookMs: MINUTE_MS }],
   ['while it blocks its process', { crashes: true }],
 ])('a run that is killed %s shows as lost, also after the next run', async (_, work) => {
-  const { cluster, kill, read, runner, runs, schedule, tick } = await scheduledRig({ nodes: 4 })
+  const { cluster, kill, read, runner, runs, schedule, tick } = await scheduledRig(
+    { nodes: 4 },
+    { takeOver: false },
+  )
   await tick(1, work)
   if ('crashes' in work) await cluster.run(3000)
   else kill(runner())
@@ -185,7 +188,7 @@ test('a run that blocks each of its processes is lost on the last of them', asyn
 })
 
 test('a runner that was only paused corrects its loss, and the failure before it counts again', async () => {
-  const { cluster, read, runner, tick } = await scheduledRig({ nodes: 4 })
+  const { cluster, read, runner, tick } = await scheduledRig({ nodes: 4 }, { takeOver: false })
   await tick(1, { error: LOGIN })
   await tick(2, { tookMs: 2 * MINUTE_MS })
   const other = cluster.nodes.find((node) => node !== runner())
@@ -261,13 +264,9 @@ test.each([
   for (const node of cluster.nodes) expect((await read(node, name))?.last?.member).toBe('n2')
 })
 
-test('a number as a name counts as its text, and harms neither metrics nor leave()', async () => {
-  const { cluster, read } = await historyRig({ nodes: 2 })
-  const node = cluster.node('n1')
-  await cluster.complete(runOnce(node, 42 as never, (_: object) => {})(tickOf(1)))
-  expect(await metricsText(node)).toContain('{name="42"}')
-  expect(await cluster.complete(node.leave())).toBeUndefined()
-  expect((await read(cluster.node('n2'), '42'))?.last?.member).toBe('n1')
+test('a number as a name is refused', async () => {
+  const { cluster } = await historyRig({ nodes: 1 })
+  expect(() => runOnce(cluster.node('n1'), 42 as never, () => {})).toThrow('name: a string')
 })
 
 test('a new outbound-only member waits for a slow keeper, and does not say that the job has never run', async () => {

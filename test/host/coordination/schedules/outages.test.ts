@@ -49,7 +49,7 @@ test('each member reports a run that a longer stall has taken', async () => {
 })
 
 test('a tick that has waited out a partition does not repeat a run that was cut off', async () => {
-  const rig = await loggingRig({}, { nodes: 5 })
+  const rig = await loggingRig({ takeOver: false }, { nodes: 5 })
   const [late, runner] = [rig.cluster.node('n1'), rig.cluster.node('n2')]
   rig.cluster.partition(['n1'], { healMs: 20_000 })
   await rig.tick(1, { tookMs: MINUTE_MS }, [late, runner])
@@ -106,7 +106,7 @@ test('a runner that is killed in a stall of two minutes is replaced after it', a
 })
 
 test('the log says that a silent runner may still finish, and the history shows that it has', async () => {
-  const rig = await loggingRig()
+  const rig = await loggingRig({ takeOver: false })
   await rig.tick(1, { tookMs: 50_000 })
   rig.cluster.freeze(rig.runner().name, 45_000)
   await rig.cluster.run(2 * MINUTE_MS)

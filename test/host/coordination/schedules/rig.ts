@@ -1,6 +1,6 @@
 // A virtual cluster whose members schedule the job `report`. `runs` lists what has really happened to it.
 
-import { onTestFinished, vi } from 'vitest'
+import { onTestFinished } from 'vitest'
 import { jobHistory, runOnce, type ScheduleOptions } from '../../../../src/adapters/once.ts'
 import type { Node } from '../../../../src/host/index.ts'
 import type { SimClusterOptions } from '../../../../src/testing/index.ts'
@@ -30,10 +30,8 @@ interface RealRun {
 }
 
 export async function historyRig(plan: SimClusterOptions, options: ScheduleOptions = {}) {
-  // The planned times are not the present one, so each call would warn.
-  const warnings = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
   const cluster = await settled({ options: { logger: false, livesOn: true }, ...plan })
-  onTestFinished(() => cluster.close().then(() => warnings.mockRestore()))
+  onTestFinished(() => cluster.close())
   const runs: RealRun[] = []
   const workByPlannedMs = new Map<number, Work>()
   const tickByNode = new Map<Node, (tick: { date: Date }) => Promise<void>>()

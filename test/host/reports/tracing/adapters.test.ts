@@ -58,7 +58,7 @@ test.each([
   const job = ({ signal }: { signal: AbortSignal }) =>
     new Promise((stop) => how === 'leave' && signal.addEventListener('abort', stop))
   for (const node of rig.cluster.nodes) {
-    void runOnce(node, 'report', job, { withSignal: true })(tickOf(1))
+    void runOnce(node, 'report', job, { withSignal: true, takeOver: false })(tickOf(1))
     await rig.cluster.run(500)
   }
   if (how === 'crash') rig.cluster.crash('n1')

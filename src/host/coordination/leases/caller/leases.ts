@@ -107,6 +107,7 @@ export class Leases implements AttemptParts {
   /** The calls that wait for the first term that this node learns. */
   readonly #awaitingTerm = new Set<() => void>()
   #termDueMs: Millis | undefined
+  #iteration: Promise<void> | undefined
   #waitingCalls = 0
   #readyUntilMs = 0
 
@@ -181,7 +182,7 @@ export class Leases implements AttemptParts {
     const [endMs, safeUntilMs] = [clock.now() + ttlMs, run.bid.untilMs - LEASE_MS / 2]
     const timeoutMs = safeUntilMs - clock.now()
     const isConfirmed = (await waitAtMost(clock, { timeoutMs }, run.finish(ttlMs, false))) === true
-    if (!isConfirmed || clock.now() >= run.bid.untilMs) {
+    if (!isConfirmed || this.pauses.ended !== undefined || clock.now() >= run.bid.untilMs) {
       run.revoke()
       throw this.pauses.ended ?? errorOf(call, { kind: 'undecided' })
     }
@@ -379,14 +380,16 @@ export class Leases implements AttemptParts {
       if (settled === undefined) return { kind: 'behind' }
       outcome.run.settled = settled
     }
+    // No call gives up because of a lock, so its seats need not know that it begins.
+    const isJob = call.kind !== 'lock'
+    if (isJob) await this.#nextIteration()
     if (lease.loss === undefined && pauses.ended === undefined) {
-      // No call gives up because of a lock, so its seats need not know that it begins.
-      if (call.kind === 'lock') return lease
-      // Rivals give up at this report, so the job has begun, and the call's limits no longer apply.
+      if (!isJob) return lease
+      // Rivals give up at this report. So the job begins in the same iteration, where no timer or signal can call
+      // `leave()` in between, and the call's limits no longer apply. The report leaves before the job can block.
       void lease.renew()
-      // The report must leave the process before the job can block it.
-      await nextIteration(clock)
-      if (lease.loss === undefined) return lease
+      await this.client.written()
+      return lease
     }
     lease.release()
     pauses.throwIfEnded()
@@ -398,6 +401,14 @@ export class Leases implements AttemptParts {
     arrival.catch(() => {})
     const step = { waiting: wait.voteLimits, group: this.pausesOf(wait.call), cause: UNWRITTEN }
     return wait.until<T>(({ resolve, reject }) => void arrival.then(resolve, reject), step)
+  }
+
+  /** Jobs that win together share this wait, so that their reports share a message. */
+  #nextIteration(): Promise<void> {
+    this.#iteration ??= nextIteration(this.host.clock).then(() => {
+      this.#iteration = undefined
+    })
+    return this.#iteration
   }
 
   #hold(run: Run): Lease {

@@ -56,6 +56,12 @@ export class VoterClient {
     batch.counters.push(counter)
   }
 
+  /** Resolves when open links have written the requests so far: the batch takes one microtask, and its frames another. */
+  async written(): Promise<void> {
+    await undefined
+    await undefined
+  }
+
   readonly #flush = (): void => {
     const { selfName } = this.#host
     const batches = this.#batchByMember

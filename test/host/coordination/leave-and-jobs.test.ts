@@ -1,0 +1,108 @@
+// Jobs whose start meets `leave()`: none begins after that call, and another member gets its key.
+
+import { expect, test } from 'vitest'
+import { jobHistory, runOnce } from '../../../src/adapters/once.ts'
+import { tablesOf } from '../../../src/host/coordination/hand-over/tables.ts'
+import type { Node } from '../../../src/index.ts'
+import { loggerTo, settled } from './rig.ts'
+import { tickOf } from './schedules/rig.ts'
+
+const DAY = { ttlMs: 86_400_000 }
+const ignore = () => {}
+
+type Ask = (node: Node, job: () => void) => unknown
+
+const scheduled =
+  (options: object): Ask =>
+  (node, job) =>
+    runOnce(node, 'report', (_: object) => job(), options)(tickOf(1))
+
+/**
+ * n1 asks first, and leaves at this step: a step is each callback that its clock has postponed, or each millisecond.
+ * Returns the starts, and whether n1 had begun before.
+ */
+async function race(ask: Ask, step: number, by: 'iteration' | 'time') {
+  const lines: string[] = []
+  const cluster = await settled({ nodes: 3, seed: 1, options: { logger: loggerTo(lines) } })
+  const [leaver, other] = [cluster.node('n1'), cluster.node('n2')]
+  await cluster.complete(Promise.all(cluster.nodes.map((node) => node.claim(node.name, DAY))))
+  const starts: string[] = []
+  let leaving: Promise<unknown> | undefined
+  const leave = () => {
+    leaving ??= leaver.leave()
+  }
+  const { clock } = tablesOf(leaver).host
+  const soon = clock.soon.bind(clock)
+  let count = 0
+  if (by === 'time') cluster.after(step / 2, leave)
+  else
+    clock.soon = (run) =>
+      soon(() => {
+        if (count++ === step) leave()
+        run()
+      })
+  const begin = (node: Node) => {
+    const job = () => void starts.push(node === leaver && leaving ? 'after leave' : node.name)
+    Promise.resolve(ask(node, job)).catch(ignore)
+  }
+  begin(leaver)
+  cluster.after(1, () => begin(other))
+  await cluster.run(3000)
+  const again = () => begin(other)
+  return { cluster, starts, lines, other, again, [Symbol.asyncDispose]: () => cluster.close() }
+}
+
+const STEPS = [
+  ...[0, 1, 2, 3, 4, 5].map((step) => [step, 'iteration'] as const),
+  ...[1, 2, 3, 4, 6, 8, 10, 12, 16].map((step) => [step, 'time'] as const),
+]
+
+test.each<[string, Ask]>([
+  ['once', (node, job) => node.once('report', job, DAY)],
+  ['once with wait', (node, job) => node.once('report', job, { ...DAY, wait: true })],
+])('%s runs exactly once, and never after leave()', async (_, ask) => {
+  for (const [step, by] of STEPS) {
+    await using rig = await race(ask, step, by)
+    expect(rig.starts, `${by} ${step}`).toEqual([expect.stringMatching(/^n[12]$/)])
+  }
+})
+
+test('a singleton never begins after leave(), and ends up on the member that stays', async () => {
+  for (const [step, by] of STEPS) {
+    await using rig = await race((node, job) => node.singleton('mailer', job), step, by)
+    expect(rig.starts.join(), `${by} ${step}`).toMatch(/^(n1,)?n2$/)
+  }
+})
+
+test('claim is never true after leave(), and leaves its key free then', async () => {
+  const ask: Ask = async (node, job) => (await node.claim('report', DAY)) && job()
+  for (const [step, by] of STEPS) {
+    await using rig = await race(ask, step, by)
+    rig.again()
+    await rig.cluster.run(1000)
+    expect(rig.starts, `${by} ${step}`).toEqual([expect.stringMatching(/^n[12]$/)])
+  }
+})
+
+test.each([{}, { takeOver: false }, { noOverlap: true }])(
+  'a scheduled run with %j never begins after leave(), and its history has no loss',
+  async (options) => {
+    for (const [step, by] of STEPS) {
+      await using rig = await race(scheduled(options), step, by)
+      const history = await rig.cluster.complete(jobHistory(rig.other, 'report'))
+      expect(rig.starts, `${by} ${step}`).toEqual([history?.last?.member])
+      expect([history?.last?.result, history?.lastFailure]).toEqual(['succeeded', undefined])
+      expect(rig.lines.filter((line) => /cut off|unfinished/.test(line))).toEqual([])
+    }
+  },
+)
+
+test.each(['leave', 'close'] as const)('%s() returns inside a job of its own node', async (end) => {
+  await using cluster = await settled({ nodes: 3, options: { logger: false, livesOn: true } })
+  const node = cluster.node('n1')
+  const result = await cluster.complete(
+    node.once('last', () => node[end](), DAY),
+    { withinMs: 5100 },
+  )
+  expect(result.ran).toBe(true)
+})
