@@ -2,6 +2,7 @@
 
 import { expect, test, vi } from 'vitest'
 import { SharedCounts } from '../../src/adapters/limits/shared-counts.ts'
+import { Rendezvous } from '../../src/host/base/rendezvous.ts'
 import { tablesOf } from '../../src/host/coordination/hand-over/tables.ts'
 import { type SimCluster, simCluster } from '../../src/testing/index.ts'
 
@@ -35,7 +36,7 @@ test('while an owner is frozen, only the first hit on its keys waits for it', as
   await using cluster = await simCluster({ nodes: 3 })
   const [asker] = countsOf(cluster)
   const keys = Array.from({ length: 30 }, (_, i) => `client ${i}`)
-  const key = keys.find((one) => cluster.node('n1').owner(one) === 'n2') ?? ''
+  const key = keys.find((one) => new Rendezvous(cluster.names).first(one) === 'n2') ?? ''
   await cluster.run(100)
   cluster.freeze('n2', 4000)
   const waits: number[] = []
@@ -142,7 +143,7 @@ test('the hits of one turn share requests, and keep their order', async () => {
   await using cluster = await simCluster({ nodes: 2 })
   const [counts = expect.unreachable()] = countsOf(cluster)
   await cluster.run(2000)
-  const key = [...'abcdefgh'].find((one) => cluster.node('n1').owner(one) === 'n2') ?? ''
+  const key = [...'abcdefgh'].find((one) => new Rendezvous(cluster.names).first(one) === 'n2') ?? ''
   const request = vi.spyOn(tablesOf(cluster.node('n1')).host, 'request')
   const hits = Array.from({ length: 2500 }, () => counts.apply({ ...HIT, key }))
   const results = await cluster.complete(Promise.all(hits))

@@ -216,8 +216,9 @@ describe('events', () => {
     const { node, clock, poke } = start(telling([heard('x')]), {
       bindContext: (listener) => (value) => {
         context = 'registered'
-        listener(value)
+        const result = listener(value)
         context = ''
+        return result
       },
     })
     let context = ''

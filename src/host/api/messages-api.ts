@@ -1,5 +1,6 @@
 // The types for messages between members: channels, requests and their answers.
 
+import type { KeyOwnership } from './ownership-api.ts'
 import type { Codec } from './shared-api.ts'
 import type { StandardSchema } from './standard-schema.ts'
 import type { Payload } from './state-api.ts'
@@ -58,6 +59,15 @@ export interface RequestType<In = Payload, AnswerIn = Payload, T = In, Answer = 
   extends MessageType<In, T> {
   /** The codec or schema of the answer. */
   readonly answer?: MessageType<AnswerIn, Answer> | undefined
+}
+
+/** What `onRequest` takes beside the types of a request. */
+export interface HandlerOptions {
+  /**
+   * Runs the requests of each key in turn: the next begins when the last has ended. The handler then refuses requests
+   * without a key. Default false.
+   */
+  readonly inTurn?: boolean | undefined
 }
 
 /** The options of a subscription that a loop reads. */
@@ -168,7 +178,7 @@ export interface Topic<In = Payload, T = In, Result = Delivery> {
 
 /** Chooses among the members that have the handler of a request. `{}` takes each of them in turn. */
 export interface RequestTarget {
-  /** Asks the owner of this key among them. */
+  /** Asks the owner of this key among them. The handler runs for a key on [one member at a time](guarantees/sharding.md). */
   readonly key?: string
   /** Asks only members with these tags. Default: all. */
   readonly tags?: Readonly<Record<string, string>> | undefined
@@ -269,6 +279,7 @@ export interface NodeMessages {
   /**
    * Answers requests of this name with what the function returns. Returns a function that ends it. Each name has one
    * function; a second one is refused. The `signal` of a request aborts when its caller no longer waits.
+   * A request with a key also has the `ownership` of that key.
    * @example
    * const stop = node.onRequest('version', () => '1.2.3')
    * stop()
@@ -276,8 +287,11 @@ export interface NodeMessages {
   readonly onRequest: <In = Payload, AnswerIn = Payload, T = In, Answer = AnswerIn>(
     name: string,
     answer: (
-      message: TypedMessage<T> & { readonly signal: AbortSignal },
+      message: TypedMessage<T> & {
+        readonly signal: AbortSignal
+        readonly ownership?: KeyOwnership | undefined
+      },
     ) => Uninferred<AnswerIn> | Promise<Uninferred<AnswerIn>>,
-    type?: RequestType<In, AnswerIn, T, Answer>,
+    type?: RequestType<In, AnswerIn, T, Answer> & HandlerOptions,
   ) => () => void
 }

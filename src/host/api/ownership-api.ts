@@ -8,6 +8,14 @@ export interface OwnerFilter {
   readonly handler?: string
 }
 
+/** One unbroken time in which this member owns a key. Other keys may share the object. */
+export interface KeyOwnership {
+  /** Aborts when this member loses the key. At a join or a leave, that is after its running handlers have ended. */
+  readonly signal: AbortSignal
+  /** A [fencing token](guide/sharding.md#keep-a-document-in-memory): higher than that of each earlier ownership of the key, for this handler. */
+  readonly token: number
+}
+
 /** A key has another owner. */
 export interface OwnerChange {
   /** The present owner; undefined if no member matches the filter. */
@@ -20,8 +28,8 @@ export interface OwnerChange {
  * Divides keys among the members: each key belongs to one of them, and all members know to which. A key is any text, such as
  * the name of a job or the number of a user. Only members that run hearsay own keys.
  *
- * Keys move when a member joins, leaves or fails; a `suspect` member keeps them. [While they move](guarantees/sharding.md), and
- * in a partition, two members can consider themselves the owner.
+ * Keys move when a member joins, leaves or fails; a `suspect` member keeps them. These calls only compute the owner.
+ * For work that [one member must do at a time](guarantees/sharding.md), use `request({ key })`.
  */
 export interface NodeOwnership {
   /**

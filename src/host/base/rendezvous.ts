@@ -43,11 +43,13 @@ export class Rendezvous {
     }
   }
 
-  /** The owner of a key; undefined without members. */
-  first(key: string): string | undefined {
+  /** The owner of a key among the members that count; undefined if there is none. */
+  first(key: string, counts?: (name: string) => boolean): string | undefined {
     const { length } = this.#scoresOf(key)
-    let winner = 0
-    for (let i = 1; i < length; i++) if (this.#beats(i, winner)) winner = i
+    let winner = -1
+    for (let i = 0; i < length; i++)
+      if ((winner < 0 || this.#beats(i, winner)) && counts?.(this.#names[i] as string) !== false)
+        winner = i
     return this.#names[winner]
   }
 

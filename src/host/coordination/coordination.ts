@@ -35,6 +35,7 @@ import { Voter } from './leases/voter/voter.ts'
 import { Locks } from './lock.ts'
 import { Once } from './once.ts'
 import { Ownership } from './ownership/ownership.ts'
+import { Shards } from './ownership/shards.ts'
 import { OpenRuns } from './schedules/open-runs.ts'
 import { Singletons } from './singleton.ts'
 
@@ -68,6 +69,7 @@ export class Coordination implements Part {
   readonly leases: Leases
   readonly openRuns: OpenRuns
   readonly #parts: CoordinationParts
+  readonly #shards: Shards
   readonly #trustee: Trustee
   #lifeline: Lifeline | undefined
 
@@ -106,6 +108,7 @@ export class Coordination implements Part {
     paths.onChange((name) => leases.voter.memberChanged(name, false))
     activity.council = () => reportOf(leases.council, parts.allowsSplit)
     activity.jobs.stalls = () => leases.stalls.list()
+    this.#shards = makeShards(leases, this.ownership, parts)
     const locks = new Locks(leases)
     activity.locks = locks
     this.locks = locks
@@ -146,6 +149,7 @@ export class Coordination implements Part {
   memberChanged({ change, member }: MemberChange): void {
     const { clock, roster, selfName } = this.tables.host
     this.ownership.memberChanged(member)
+    this.#shards.memberChanged(member.name, change)
     this.tables.memberChanged(member, roster.memberChanged(member, change))
     this.leases.voter.memberChanged(member.name, this.leases.council.memberChanged(member, change))
     if (member.name === selfName) clock.soon(() => this.singletons.tagsChanged())
@@ -201,6 +205,7 @@ export class Coordination implements Part {
   /** Lets other members free the keys of the runs that have ended, and keep those of the others. */
   enterAnnouncing(): void {
     const { commands, links, messenger } = this.#parts
+    this.#shards.depart()
     if (messenger.drain().messages > 0 || links.paths.hasFaults)
       announceReleased(commands, this.leases.held.released)
     this.openLifeline()
@@ -259,11 +264,28 @@ export class Coordination implements Part {
     this.#trustee.close()
     this.ownership.close()
     this.counts.close(error)
+    this.#shards.close(error)
     this.tables.close()
     this.leases.council.close()
     this.leases.voter.close()
     this.leases.close(error)
   }
+}
+
+/** Puts the keyed requests under leases. */
+function makeShards(
+  leases: Leases,
+  { reportAbsence }: Ownership,
+  parts: CoordinationParts,
+): Shards {
+  const { keyed, providers } = parts.messenger.requests
+  const shards = new Shards({ leases, providers, reportAbsence }, parts.allowsSplit)
+  keyed.keeper = shards
+  providers.leases = {
+    areGranted: () => leases.council.cause?.kind !== 'outdated',
+    problem: () => leases.council.problem,
+  }
+  return shards
 }
 
 /** Builds the council, this node's voter, and the leases that stand on both. */

@@ -88,7 +88,7 @@ export class KeyedWrites {
     const read = () => {
       write = edit()
     }
-    const bound = this.#parts.bindContext?.<void>(read) ?? read
+    const bound = this.#parts.bindContext?.<void, void>(read) ?? read
     return this.#enqueue(place, options, true, async () => {
       bound()
       return write === undefined ? NOTHING_DONE : await this.#writeNow(write)

@@ -8,6 +8,7 @@ import {
   nestStorage,
   type WhenLateOptions,
 } from '../../../src/adapters/limits.ts'
+import { Rendezvous } from '../../../src/host/base/rendezvous.ts'
 import type { Node } from '../../../src/index.ts'
 import { simCluster } from '../../../src/testing/index.ts'
 
@@ -53,7 +54,8 @@ async function start(make: MakeHit, limit: number, options: WhenLateOptions = {}
     const all = Promise.all(keys.map((key) => hits[at]?.(key) ?? 0))
     return await cluster.complete(all.then((counts) => ({ counts, ms: cluster.nowMs - startMs })))
   }
-  const keyOfLast = KEYS.find((key) => cluster.node('n1').owner(`api:${key}`) === 'n4') ?? ''
+  const keyOfLast =
+    KEYS.find((key) => new Rendezvous(cluster.names).first(`api:${key}`) === 'n4') ?? ''
   return Object.assign(cluster, { hitAll, keyOfLast })
 }
 

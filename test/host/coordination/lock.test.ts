@@ -2,6 +2,7 @@
 
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { Rendezvous } from '../../../src/host/base/rendezvous.ts'
 import { Budget } from '../../../src/host/index.ts'
 import { simCluster } from '../../../src/testing/index.ts'
 import { settled as promisesSettled, start, telling } from '../fake-node.ts'
@@ -137,7 +138,10 @@ test.each(['restart', 'leave', 'join'] as const)(
   'a waiting call sends nothing, and still wakes after a %s of voters',
   async (change) => {
     await using cluster = await settled({ nodes: 5 })
-    const [root = '', , , holder = '', waiter = ''] = cluster.node('n1').owners('hearsay:lock k', 5)
+    const [root = '', , , holder = '', waiter = ''] = new Rendezvous(cluster.names).nearest(
+      'hearsay:lock k',
+      5,
+    )
     const held = cluster.node(holder).lock('k', recordedJob(cluster, [], holder, 15_000))
     await cluster.run(100)
     const next = cluster.node(waiter).lock('k', () => {})

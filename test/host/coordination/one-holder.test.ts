@@ -1,6 +1,7 @@
 // A key has one holder while members join, block or lose paths, and one late member delays no call.
 
 import { expect, test } from 'vitest'
+import { Rendezvous } from '../../../src/host/base/rendezvous.ts'
 import type { SimCluster } from '../../../src/testing/index.ts'
 import { messagesOf, type Run, recordedJob, settled } from './rig.ts'
 
@@ -149,7 +150,10 @@ test.each([3, 4, 6])('one blocked member of %i delays no free lock, try or job',
 
 test('a lock passes on while the root of its line blocks', async () => {
   await using cluster = await settled({ nodes: 5, options })
-  const [root = '', , , holder = '', waiter = ''] = cluster.node('n1').owners('hearsay:lock k', 5)
+  const [root = '', , , holder = '', waiter = ''] = new Rendezvous(cluster.names).nearest(
+    'hearsay:lock k',
+    5,
+  )
   const held = cluster.node(holder).lock('k', recordedJob(cluster, [], holder, 500))
   await cluster.run(100)
   const next = cluster.node(waiter).lock('k', () => cluster.nowMs)
@@ -260,7 +264,10 @@ test('a newcomer among newcomers gets its locks while an earlier member refuses 
 
 test('a renewal that waits for a late voter takes no key after the release', async () => {
   await using cluster = await settled({ nodes: 5, options })
-  const [holder = '', next = '', late = ''] = cluster.node('n1').owners('hearsay:lock k', 3)
+  const [holder = '', next = '', late = ''] = new Rendezvous(cluster.names).nearest(
+    'hearsay:lock k',
+    3,
+  )
   await cluster.complete(cluster.node(holder).lock('k', ignore))
   void cluster.node(holder).lock('k', recordedJob(cluster, [], holder, 10_002))
   await cluster.run(9900)

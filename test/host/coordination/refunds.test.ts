@@ -2,6 +2,7 @@
 
 import { expect, test } from 'vitest'
 import { expressStore } from '../../../src/adapters/limits.ts'
+import { Rendezvous } from '../../../src/host/base/rendezvous.ts'
 import { simCluster } from '../../../src/testing/index.ts'
 
 /** With so many keys, each member is the next owner of one. */
@@ -12,7 +13,7 @@ async function start(limit: unknown) {
   const stores = cluster.nodes.map((node) => expressStore(node, 'api'))
   for (const store of stores) store.init({ windowMs: 900_000, limit })
   await cluster.run(3000)
-  const keys = KEYS.filter((key) => cluster.node('n1').owner(`api:${key}`) === 'n4')
+  const keys = KEYS.filter((key) => new Rendezvous(cluster.names).first(`api:${key}`) === 'n4')
   /** Returns the different counts after the last round. */
   const call = async (at: number, how: 'increment' | 'decrement', rounds = 1) => {
     let counts: unknown[] = []

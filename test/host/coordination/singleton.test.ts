@@ -1,6 +1,7 @@
 // One task in the cluster: where it runs, when it moves, and what happens when it throws.
 
 import { expect, test } from 'vitest'
+import { Rendezvous } from '../../../src/host/base/rendezvous.ts'
 import type { SingletonOptions } from '../../../src/index.ts'
 import { type SimCluster, simCluster } from '../../../src/testing/index.ts'
 import { type Run, recordedJob } from './rig.ts'
@@ -120,7 +121,7 @@ test('wrong arguments and a closed node are refused', async () => {
 
 test('it does not wait in line at a suspected holder', async () => {
   await using cluster = await simCluster({ nodes: 3 })
-  const holder = cluster.node(cluster.node('n1').owner('hearsay:singleton poller') ?? '')
+  const holder = cluster.node(new Rendezvous(cluster.names).first('hearsay:singleton poller') ?? '')
   holder.singleton('poller', () => {}, { leaseMs: 1000 })
   await cluster.run(3000)
   const { runs } = await poll(cluster, { leaseMs: 1000 })

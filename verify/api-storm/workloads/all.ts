@@ -36,6 +36,7 @@ import { relays } from './relays.ts'
 import { requests } from './requests.ts'
 import { routes } from './routes.ts'
 import { schedules } from './schedules.ts'
+import { shards } from './shards.ts'
 import { singletons } from './singletons.ts'
 import { drawSlowMember, slowMember } from './slow-member.ts'
 import { starts } from './starts.ts'
@@ -72,9 +73,10 @@ export const WORKLOADS: Readonly<Record<string, MakeWorkload>> = {
   histories,
   handovers,
   causality,
+  shards,
 }
 
-const OF_JOBS = ['jobs', 'singletons', 'locks', 'owners', 'limits', 'quorums', 'handles']
+const OF_JOBS = ['jobs', 'singletons', 'locks', 'owners', 'limits', 'quorums', 'handles', 'shards']
 const OF_DEPLOYMENTS = ['starts', 'handlers', 'long-runs', 'schedules', 'contention']
 const USUAL = Object.keys(WORKLOADS).filter(
   (name) =>
@@ -86,7 +88,10 @@ const GROUPS = {
   all: [drawSmallPlan, USUAL],
   messages: [drawSmallPlan, USUAL.filter((name) => ![...OF_JOBS, 'presence'].includes(name))],
   jobs: [drawSmallPlan, [...OF_JOBS, 'paths']],
-  council: [drawCouncilPlan, ['jobs', 'singletons', 'locks', 'quorums', 'handles', 'handovers']],
+  council: [
+    drawCouncilPlan,
+    ['jobs', 'singletons', 'locks', 'quorums', 'handles', 'handovers', 'shards'],
+  ],
   large: [drawLargePlan, WITHOUT_CALLS],
   wide: [drawWidePlan, USUAL],
   flood: [drawFlood, ['members', 'relays']],
@@ -97,8 +102,8 @@ const GROUPS = {
     drawHistoryPlan,
     ['histories', 'jobs', 'singletons', 'locks', 'channels', 'limits'],
   ],
-  deployments: [drawDeployment, [...OF_DEPLOYMENTS, 'jobs', 'singletons']],
   causality: [drawSmallPlan, ['causality']],
+  deployments: [drawDeployment, [...OF_DEPLOYMENTS, 'jobs', 'singletons', 'shards']],
   'slow-start': [drawSlowStart, ['starts']],
   'failed-start': [drawFailedStart, ['starts']],
 } as const

@@ -4,7 +4,7 @@
 import type { ClaimOptions } from 'hearsay'
 import { isRefusing } from '../outages.ts'
 import { NEVER, type Run, votes, type World } from '../world.ts'
-import { RECORD_MS, REFILL_MS, stopsIn, wasEmpty } from './conditions.ts'
+import { isConnected, RECORD_MS, REFILL_MS, stopsIn, wasEmpty } from './conditions.ts'
 import { hasEvidence, KILL_KNOWN_MS, silenceKnownMs } from './detection.ts'
 
 export type Quorum = ClaimOptions['quorum']
@@ -93,6 +93,13 @@ export function leaseWaitMs(world: World, atMs: number): number {
     0,
     ...workers.map((run) => run.stopMs - atMs + silenceKnownMs(world, run) + LEASE_MS),
   )
+}
+
+/** Whether a shard key may have no owner in this period: the council cannot decide, or a silent owner still has its lease. */
+export function mayLackOwner(world: World, fromMs: number, toMs: number): boolean {
+  const sinceMs = fromMs - LEASE_MS
+  const hasSilentEnd = stopsIn(world, sinceMs, toMs).some((run) => endsInSilence(world, run))
+  return hasSilentEnd || !isConnected(world, sinceMs, toMs) || !hasCouncil(world, fromMs, toMs)
 }
 
 /** Whether a hold must still exclude other runs now. */

@@ -15,6 +15,7 @@ import {
   serves,
   type World,
 } from '../world.ts'
+import { mayLackOwner } from './council.ts'
 
 const NAME = 'bid'
 const KEYS = ['a', 'b', 'c', 'd', 'e', 'f']
@@ -149,6 +150,7 @@ function isCalm(world: World, round: Round, { atMs, settledMs }: Call<unknown>):
   const hasKill = world.runs.some(
     (run) => run.isKilled && run.stopMs <= settledMs && !isReplacedBy(world, run, atMs),
   )
+  if (round.owners !== undefined && mayLackOwner(world, atMs, settledMs)) return false
   return !round.hasGhost && !hasKill && world.isHealthy(atMs - NEWS_MS, settledMs)
 }
 

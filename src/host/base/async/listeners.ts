@@ -15,7 +15,7 @@ export interface ListenersParts {
   readonly bindContext?: BindContext | undefined
 }
 
-export type BindContext = <T>(listener: (value: T) => void) => (value: T) => void
+export type BindContext = <T, R>(listener: (value: T) => R) => (value: T) => R
 
 /** The method of a node that counts and logs the error of a callback, for adapters. */
 export const REPORT_ERROR: unique symbol = Symbol.for('hearsay.report-error')

@@ -1,10 +1,14 @@
 // Finds the member that owns a key, and reports when keys move. Starts with the first call, so that
 // nodes that never use it have no cost.
+//
+// The member table does not show that this node has lost a lease and got it back. So after each lease (shard.ts),
+// this node owns no key of that group until the listeners of `owners-change` have been called.
 
 import type { MemberView, Millis } from '../../../core/index.ts'
 import type { NodeOwnership, OwnerFilter } from '../../api/ownership-api.ts'
 import { checkFunction, checkNumber, checkOwnerFilter, checkText } from '../../base/arguments.ts'
 import type { Clock } from '../../base/clock.ts'
+import { groupOf, placeOf } from '../../base/key-groups.ts'
 import { Rendezvous } from '../../base/rendezvous.ts'
 import type { Hub } from '../../messaging/events/hub.ts'
 import { wireName } from '../../messaging/messages/checks.ts'
@@ -31,6 +35,7 @@ export class Ownership implements NodeOwnership {
   readonly #parts: OwnershipParts
   readonly #rendezvousByFilter = new Map<string, Rendezvous>()
   readonly #changed = new Set<string>()
+  readonly #absencesByGroup = new Map<number, number>()
   #steady: SteadyMembers | undefined
   #metMs: Millis | undefined
 
@@ -40,14 +45,28 @@ export class Ownership implements NodeOwnership {
 
   readonly owner: NodeOwnership['owner'] = (key, filter) => {
     checkText('key', key)
-    return this.#rendezvousOf(filter).first(key)
+    const group = groupOf(key)
+    const counts = this.#absencesByGroup.has(group) ? this.#isOther : undefined
+    return this.#rendezvousOf(filter).first(this.#placeOf(key, group), counts)
   }
 
   readonly owners: NodeOwnership['owners'] = (key, count, filter) => {
     checkText('key', key)
     const fits = (value: number) => Number.isSafeInteger(value) && value >= 1
     checkNumber('count', count, { fits, expected: 'a whole number from 1' })
-    return this.#rendezvousOf(filter).nearest(key, count)
+    const [group, rendezvous] = [groupOf(key), this.#rendezvousOf(filter)]
+    const place = this.#placeOf(key, group)
+    if (!this.#absencesByGroup.has(group)) return rendezvous.nearest(place, count)
+    return rendezvous
+      .nearest(place, count + 1)
+      .filter(this.#isOther)
+      .slice(0, count)
+  }
+
+  readonly #isOther = (name: string): boolean => name !== this.#parts.selfName
+
+  #placeOf(key: string, group: number): string {
+    return this.#parts.providers.leases.areGranted() ? placeOf(group) : key
   }
 
   readonly onOwner: NodeOwnership['onOwner'] = (key, listener, filter) => {
@@ -60,6 +79,22 @@ export class Ownership implements NodeOwnership {
       previous = owner
       return listener(change)
     })
+  }
+
+  /** Calls `then` when the listeners have seen that the keys of a group are elsewhere. */
+  readonly reportAbsence = (group: number, then: () => void): void => {
+    const { clock, hub, selfName } = this.#parts
+    const absences = this.#absencesByGroup
+    const end = () => {
+      const count = (absences.get(group) ?? 1) - 1
+      if (count > 0) absences.set(group, count)
+      else absences.delete(group)
+      this.#noteChange(selfName)
+      then()
+    }
+    absences.set(group, (absences.get(group) ?? 0) + 1)
+    this.#noteChange(selfName)
+    clock.soon(() => hub.afterListeners(end))
   }
 
   /** Follows the member table from now on. */

@@ -160,6 +160,11 @@ export class Hub implements Part {
     this.#backlog.add(this.#fanoutOf('user', event, event.payload.length, textBytesOf(event)))
   }
 
+  /** Makes a call when the listeners have received all events so far. */
+  afterListeners(call: () => void): void {
+    this.#backlog.add({ ...this.#fanoutOf('owners-change', undefined), calls: [call] })
+  }
+
   emitMessage(payload: Uint8Array, from: string, member: string | undefined): void {
     this.#backlog.add(this.#fanoutOf('message', { payload, from, member }, payload.length))
   }

@@ -1,7 +1,7 @@
 // The bytes of a message on a link: its kind, a number or a name that says where it belongs, and the
 // payload.
 
-import { nameText } from '../../base/payload.ts'
+import { nameText, payloadText } from '../../base/payload.ts'
 import { LARGE_BYTES, NO_BYTES, type Parcel } from '../../network/links/parcel.ts'
 import { borrowBytes, cutBytes } from '../../network/links/slab.ts'
 
@@ -23,6 +23,11 @@ export const KIND = {
   overloaded: 17,
   /** The write marks of the sender, for the messages that follow. */
   marks: 18,
+  /** A timed request with a route. */
+  keyedRequest: 24,
+  moved: 25,
+  /** Its name is that of the member that has answered. */
+  relayedAnswer: 26,
 } as const
 type Kind = (typeof KIND)[keyof typeof KIND]
 /** The first byte of the headers that may stand before an envelope. */
@@ -37,7 +42,19 @@ export const NO_ANSWER = 2 ** 31
 const NUMBER_BYTES = 4
 /** V8 keeps an array of this size in its heap. `subarray` and `buffer` move it out, which costs more than a copy. */
 const ON_HEAP_BYTES_MAX = 64
+/** The lane, the hash, and the length of the note. */
+const ROUTE_BYTES = 4 * NUMBER_BYTES
 const encoder = new TextEncoder()
+
+/** How a keyed request finds its shard. */
+export interface Route {
+  /** The caller's number for the requests that must stay in order. */
+  readonly lane: number
+  /** The hash of the key. */
+  readonly low: number
+  readonly high: number
+  readonly note: string
+}
 
 /** `number` connects an answer to its request; `name` is that of a channel or a request. */
 export interface Envelope {
@@ -47,6 +64,7 @@ export interface Envelope {
   readonly sendTime?: number
   readonly timeoutMs?: number
   readonly name?: string
+  readonly route?: Route | undefined
   readonly payload: Uint8Array
 }
 
@@ -56,6 +74,9 @@ const FORM: Readonly<Record<Kind, { readonly numbered: boolean; readonly named: 
   [KIND.channel]: { numbered: false, named: true },
   [KIND.request]: { numbered: true, named: true },
   [KIND.timedRequest]: { numbered: true, named: true },
+  [KIND.keyedRequest]: { numbered: true, named: true },
+  [KIND.moved]: { numbered: true, named: false },
+  [KIND.relayedAnswer]: { numbered: true, named: true },
   [KIND.cancel]: { numbered: true, named: false },
   [KIND.clock]: { numbered: true, named: false },
   [KIND.answer]: { numbered: true, named: false },
@@ -70,18 +91,22 @@ const FORM: Readonly<Record<Kind, { readonly numbered: boolean; readonly named: 
 
 /** A small payload is copied, a large one is sent from where it is. `roomBytes` stay free in front. */
 export function encodeEnvelope(envelope: Envelope, roomBytes = 0): Parcel {
-  const { kind, number = 0, sendTime = 0, timeoutMs = 0, name = '', payload } = envelope
-  const isTimed = kind === KIND.timedRequest
+  const { kind, number = 0, sendTime = 0, timeoutMs = 0, name = '', route, payload } = envelope
+  const isTimed = hasDeadline(kind)
+  const note = route?.note ? encoder.encode(route.note) : NO_BYTES
+  const routeBytes = route === undefined ? 0 : ROUTE_BYTES + note.length
   const { numbered, named } = FORM[kind]
   const nameBytes = named ? bytesOf(name) : undefined
   const numbers = isTimed ? 3 : Number(numbered)
-  const headBytes = roomBytes + 1 + numbers * NUMBER_BYTES + (nameBytes ? 1 + nameBytes.length : 0)
+  const headBytes =
+    roomBytes + 1 + numbers * NUMBER_BYTES + routeBytes + (nameBytes ? 1 + nameBytes.length : 0)
   const isLarge = payload.length >= LARGE_BYTES
   const bytes = cutBytes(headBytes + (isLarge ? 0 : payload.length))
   bytes[roomBytes] = kind
   let at = roomBytes + 1
   if (numbered) at = writeNumber(bytes, at, number)
   if (isTimed) at = writeNumber(bytes, writeNumber(bytes, at, sendTime), timeoutMs)
+  if (route !== undefined) at = writeRoute(bytes, at, route, note)
   if (nameBytes !== undefined) {
     bytes[at] = nameBytes.length
     for (let i = 0; i < nameBytes.length; i++) bytes[at + 1 + i] = nameBytes[i] ?? 0
@@ -96,11 +121,17 @@ export function decodeEnvelope(bytes: Uint8Array, from = 0): Required<Envelope> 
   const kind = bytes[from] as Kind
   const form = FORM[kind] as (typeof FORM)[Kind] | undefined
   if (form === undefined) return undefined
-  const isTimed = kind === KIND.timedRequest
+  const isTimed = hasDeadline(kind)
   const number = form.numbered ? numberAt(bytes, from + 1) : 0
   const sendTime = isTimed ? numberAt(bytes, from + 1 + NUMBER_BYTES) : 0
   const timeoutMs = isTimed ? numberAt(bytes, from + 1 + 2 * NUMBER_BYTES) : 0
   let at = from + 1 + (isTimed ? 3 : Number(form.numbered)) * NUMBER_BYTES
+  let route: Route | undefined
+  if (kind === KIND.keyedRequest) {
+    const end = at + ROUTE_BYTES + numberAt(bytes, at + 3 * NUMBER_BYTES)
+    route = routeAt(bytes, at, end)
+    at = end
+  }
   let name = ''
   if (form.named) {
     const length = bytes[at++] ?? 0
@@ -109,7 +140,26 @@ export function decodeEnvelope(bytes: Uint8Array, from = 0): Required<Envelope> 
   }
   if (at > bytes.length) return undefined
   const payload = bytes.length <= ON_HEAP_BYTES_MAX ? copyOf(bytes, at) : bytes.subarray(at)
-  return { kind, number, sendTime, timeoutMs, name, payload }
+  return { kind, number, sendTime, timeoutMs, name, route, payload }
+}
+
+export const hasDeadline = (kind: Kind): boolean =>
+  kind === KIND.timedRequest || kind === KIND.keyedRequest
+
+function writeRoute(bytes: Uint8Array, from: number, route: Route, note: Uint8Array): number {
+  let at = writeNumber(bytes, writeNumber(bytes, from, route.lane), route.low)
+  at = writeNumber(bytes, writeNumber(bytes, at, route.high), note.length)
+  if (note.length > 0) bytes.set(note, at)
+  return at + note.length
+}
+
+function routeAt(bytes: Uint8Array, from: number, to: number): Route {
+  return {
+    lane: numberAt(bytes, from),
+    low: numberAt(bytes, from + NUMBER_BYTES),
+    high: numberAt(bytes, from + 2 * NUMBER_BYTES),
+    note: to > from + ROUTE_BYTES ? payloadText(copyOf(bytes, from + ROUTE_BYTES, to)) : '',
+  }
 }
 
 /** The memory that a decoded payload keeps. A view keeps its whole envelope, with the headers. */

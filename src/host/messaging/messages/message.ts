@@ -1,18 +1,25 @@
 // A received message. Its text is decoded only when it is read, and so is its value if it has no codec.
 
 import type { Message, MessageHeaders, TypedMessage } from '../../api/messages-api.ts'
+import type { KeyOwnership } from '../../api/ownership-api.ts'
 import { payloadText } from '../../base/payload.ts'
 import { configError } from '../../base/texts.ts'
 
 /** `console.log` shows so much of a payload. */
 const SHOWN_LENGTH = 200
 
+/** The run of the handler that answers a request. */
+interface Run {
+  readonly signal: AbortSignal
+  readonly ownership: KeyOwnership | undefined
+}
+
 class RawMessage implements Message {
   readonly from: string
   readonly payload: Uint8Array
   readonly #headers: MessageHeaders
   #text: string | undefined
-  #run: { readonly signal: AbortSignal } | undefined
+  #run: Run | undefined
 
   constructor(from: string, payload: Uint8Array, headers: MessageHeaders) {
     this.from = from
@@ -29,7 +36,12 @@ class RawMessage implements Message {
     return this.#run?.signal
   }
 
-  withSignalOf(run: { readonly signal: AbortSignal }): this {
+  /** Only keyed requests have one. */
+  get ownership(): KeyOwnership | undefined {
+    return this.#run?.ownership
+  }
+
+  withRun(run: Run): this {
     this.#run = run
     return this
   }

@@ -3,13 +3,14 @@
 // A request is unrouted while no member is known to have its handler. Otherwise it has one attempt,
 // which is sent, then taken, then over. Invariant: another attempt begins only if the last one
 // provably ran no handler, because it was refused or never written. So a member that crashes between
-// running the handler and sending its receipt causes an error, and no second run.
+// running the handler and sending its receipt causes an error, and no second run. `lanes.ts` chooses the member for a key.
 
 import { HearsayError } from '../../../core/index.ts'
 import type { RequestTarget } from '../../api/messages-api.ts'
 import type { Waiting } from '../../api/waiting-api.ts'
 import { IGNORED } from '../../base/async/waiting.ts'
 import type { Budget } from '../../base/budget.ts'
+import { hashOf } from '../../base/rendezvous.ts'
 import { isInternal, OWN_PREFIX } from '../../base/reserved-names.ts'
 import { reasonOf } from '../../network/links/errors.ts'
 import { MESSAGE_LIMITS, tableBudget, whyFull } from '../../network/links/limits.ts'
@@ -17,14 +18,22 @@ import type { Links } from '../../network/links/links.ts'
 import { NO_BYTES } from '../../network/links/parcel.ts'
 import { sendTimeOf } from '../../network/links/peer-clock.ts'
 import type { Activity } from '../../reports/activity/activity.ts'
-import { type Envelope, encodeEnvelope, KIND, MOVABLE } from '../messages/envelope.ts'
+import { type Envelope, encodeEnvelope, KIND, MOVABLE, type Route } from '../messages/envelope.ts'
 import { readFailure, remoteError } from '../messages/failure.ts'
 import { withHeaders } from '../messages/headers.ts'
-import type { ReceivedMessage } from '../messages/message.ts'
+import { ReceivedMessage } from '../messages/message.ts'
 import type { Sender } from '../messages/sender.ts'
 import { MARGIN_MS } from './handlers.ts'
-import { Attempt, type Content, OpenRequest, type RequestEvents } from './open-request.ts'
+import { Lanes } from './lanes.ts'
+import {
+  Attempt,
+  type Content,
+  OpenRequest,
+  type RequestEvents,
+  type ShardKey,
+} from './open-request.ts'
 import type { Providers } from './providers.ts'
+import { type Move, readMove, sortedTags } from './routes.ts'
 import { UnroutedRequests, type UnroutedRequestsParts } from './unrouted-requests.ts'
 
 export const ANSWER_WITHIN_MS = 10_000
@@ -45,6 +54,7 @@ export class Asker implements RequestEvents {
   readonly unrouted: UnroutedRequests
   readonly #parts: AskerParts
   readonly #providers: Providers
+  readonly #lanes: Lanes
   readonly #attemptsByMember = new Map<string, Attempts>()
   /** Starts at random, so that an answer for an earlier process of this name matches no request. */
   #lastNumber: number
@@ -55,6 +65,16 @@ export class Asker implements RequestEvents {
     this.#providers = providers
     this.#lastNumber = parts.clock.seed() % MOVABLE
     this.unrouted = new UnroutedRequests(parts, (request) => this.#route(request))
+    this.#lanes = new Lanes({
+      providers,
+      clock: parts.clock,
+      selfName: parts.sender.selfName,
+      onUnrouted: (request) => this.unrouted.add(request),
+      send: (request, to, route) => {
+        this.unrouted.delete(request)
+        this.#send(request, to, route)
+      },
+    })
   }
 
   ask(to: string | RequestTarget, content: Content, waiting: Waiting): Promise<ReceivedMessage> {
@@ -62,9 +82,21 @@ export class Asker implements RequestEvents {
     const { signal, timeoutMs = ANSWER_WITHIN_MS } = waiting
     return new Promise((resolve, reject) => {
       const request = new OpenRequest(this, to, content, { resolve, reject })
+      request.key = content.key ?? this.#keyOf(to)
       request.limit(clock, { signal, timeoutMs })
       if (!request.hasEnded) this.#route(request)
     })
+  }
+
+  #keyOf(to: string | RequestTarget): ShardKey | undefined {
+    if (typeof to === 'string' || to.key === undefined) return undefined
+    if (!this.#providers.leases.areGranted()) return undefined
+    const { low, high } = hashOf(to.key)
+    return { low, high, tags: sortedTags(to.tags) }
+  }
+
+  keyProblem(): string | undefined {
+    return this.#providers.leases.problem()
   }
 
   /** Handles an answer, or the reason why there is none. Late ones are ignored. */
@@ -73,6 +105,11 @@ export class Asker implements RequestEvents {
     if (attempt === undefined) return
     attempt.state = 'over'
     const nowMs = this.#parts.clock.now()
+    if (envelope.kind === KIND.moved) return this.#takeBack(attempt, readMove(message.text))
+    if (envelope.kind === KIND.relayedAnswer)
+      return attempt.request.resolve(
+        new ReceivedMessage(envelope.name, message.payload, message.headers),
+      )
     if (envelope.kind === KIND.answer) {
       attempt.tookMs = nowMs - attempt.sentMs
       return attempt.request.resolve(message)
@@ -99,7 +136,7 @@ export class Asker implements RequestEvents {
   get open(): number {
     return [...this.#attemptsByMember.values()].reduce(
       (sum, { byNumber }) => sum + byNumber.size,
-      this.unrouted.size,
+      this.unrouted.size + this.#lanes.waiting().length,
     )
   }
 
@@ -121,6 +158,7 @@ export class Asker implements RequestEvents {
   close(error: Error): void {
     this.#closed = error
     this.unrouted.close(error)
+    for (const request of this.#lanes.waiting()) request.reject(error)
   }
 
   taken(attempt: Attempt): void {
@@ -129,7 +167,7 @@ export class Asker implements RequestEvents {
     if (attempt.state !== 'sent') return
     attempt.state = 'taken'
     const { request } = attempt
-    request.content = undefined
+    if (request.key === undefined) request.content = undefined
     if (request.hasEnded) this.#cancel(attempt)
   }
 
@@ -137,19 +175,27 @@ export class Asker implements RequestEvents {
     const { request, to } = attempt
     this.#parts.links.paths.lateness.settled(to, attempt, false)
     request.times?.delivered(to, undefined)
-    if (request.hasEnded) return
+    if (request.hasEnded || request.attempt !== attempt) return
     const reason = reasonOf(error)
     if (attempt.state === 'uncertain') return request.reject(error)
     if (reason === 'expired') return this.#repeatIfEarly(attempt)
-    if (!movesOn(request.target, reason)) return request.reject(error)
+    if (!movesOn(request, reason)) return request.reject(error)
+    if (reason !== 'no-listener') request.lastError = error
+    if (request.key !== undefined) return this.#takeBack(attempt)
     this.#forgetAttempt(request)
     if (attempt.state !== 'recalled') request.tried = (request.tried ?? new Set()).add(to)
-    if (reason !== 'no-listener') request.lastError = error
     this.#route(request)
+  }
+
+  #takeBack({ request, to }: Attempt, move?: Move): void {
+    this.#forgetAttempt(request)
+    if (request.lane === undefined || this.#closed !== undefined) this.#route(request)
+    else this.#lanes.takeBack(request.lane, request, to, move)
   }
 
   ended(request: OpenRequest): void {
     const { attempt } = request
+    this.#lanes.delete(request)
     if (attempt === undefined) return this.unrouted.delete(request)
     this.#forgetAttempt(request)
     if (attempt.state !== 'taken') return
@@ -163,6 +209,7 @@ export class Asker implements RequestEvents {
     const { lastError, name, target, tried } = request
     if (typeof target === 'string') return this.#send(request, target)
     if (this.#closed !== undefined) return request.reject(this.#closed)
+    if (request.key !== undefined) return this.#lanes.add(request, request.key)
     const choice = this.#providers.choose(name, target, tried, request.deadlineMs)
     if (choice !== undefined) {
       this.unrouted.delete(request)
@@ -173,7 +220,7 @@ export class Asker implements RequestEvents {
     else this.unrouted.add(request)
   }
 
-  #send(request: OpenRequest, to: string): void {
+  #send(request: OpenRequest, to: string, route?: Route): void {
     if (request.content === undefined) return
     const { name, payload, encodedHeaders, isControl } = request.content
     const { sender } = this.#parts
@@ -182,14 +229,17 @@ export class Asker implements RequestEvents {
     const refusal = isOwn ? undefined : this.#refusalFor(to)
     const attempt = this.#beginAttempt(request, to)
     if (refusal !== undefined) return attempt.reject(refusal)
-    attempt.isTimed = !isInternal(name)
+    attempt.isTimed = route !== undefined || !isInternal(name)
+    attempt.route = route
+    const timedKind = route === undefined ? KIND.timedRequest : KIND.keyedRequest
     const nowMs = attempt.sentMs
     const envelope = encodeEnvelope({
-      kind: attempt.isTimed ? KIND.timedRequest : KIND.request,
+      kind: attempt.isTimed ? timedKind : KIND.request,
       number: attempt.number,
       sendTime: sendTimeOf(nowMs),
       timeoutMs: Math.max(0, Math.ceil(request.deadlineMs - nowMs)),
       name,
+      route,
       payload,
     })
     const message = withHeaders(encodedHeaders, envelope)
@@ -246,11 +296,11 @@ export class Asker implements RequestEvents {
   }
 
   /** If time is left, the member misjudges our clock. Otherwise the request is about to time out. */
-  #repeatIfEarly({ request, to }: Attempt): void {
+  #repeatIfEarly({ request, route, to }: Attempt): void {
     const nowMs = this.#parts.clock.now()
     if (request.deadlineMs - nowMs <= MARGIN_MS + 1) return
     this.#tell(to, KIND.clock, sendTimeOf(nowMs))
-    this.#send(request, to)
+    this.#send(request, to, route)
   }
 
   #cancel({ isTimed, to, number }: Attempt): void {
@@ -265,7 +315,7 @@ export class Asker implements RequestEvents {
 }
 
 /** Whether a request that did not arrive goes to another member. Overload does not move a key. */
-function movesOn(target: string | RequestTarget, reason: string | undefined): boolean {
+function movesOn({ key, target }: OpenRequest, reason: string | undefined): boolean {
   if (typeof target === 'string' || reason === 'HEARSAY_TOO_LARGE') return false
-  return reason !== 'HEARSAY_QUEUE_FULL' || target.key === undefined
+  return reason !== 'HEARSAY_QUEUE_FULL' || (key ?? target.key) === undefined
 }

@@ -2,7 +2,7 @@
 // request. A request that arrives after its deadline is refused, so its caller knows that it did not run.
 // Under overload, so is one that can no longer end in time (load-shedder.ts).
 
-import { HearsayError } from '../../../core/index.ts'
+import { HearsayError, type Millis } from '../../../core/index.ts'
 import type { TypedMessage } from '../../api/messages-api.ts'
 import type { Payload } from '../../api/state-api.ts'
 import { type BindContext, isThenable } from '../../base/async/listeners.ts'
@@ -14,9 +14,14 @@ import { OWN_PREFIX } from '../../base/reserved-names.ts'
 import { reasonOf } from '../../network/links/errors.ts'
 import type { Links } from '../../network/links/links.ts'
 import { UNAWAITED, UNAWAITED_URGENT } from '../../network/links/outgoing.ts'
-import type { Verdict } from '../../network/links/verdict.ts'
 import type { Activity } from '../../reports/activity/activity.ts'
-import { type Envelope, encodeEnvelope, KIND, NO_ANSWER } from '../messages/envelope.ts'
+import {
+  type Envelope,
+  encodeEnvelope,
+  hasDeadline,
+  KIND,
+  NO_ANSWER,
+} from '../messages/envelope.ts'
 import type { Failure } from '../messages/failure.ts'
 import type { ReceivedMessage } from '../messages/message.ts'
 import type { ReturnPath, Sender } from '../messages/sender.ts'
@@ -45,26 +50,37 @@ export interface Handler {
   readonly onError: (error: unknown, subject: string) => void
   /** A full queue takes its answers too. */
   readonly isControl?: boolean | undefined
+  readonly inTurn?: boolean | undefined
 }
 
 /** A request of another member. */
-interface Asked {
+export interface Asked {
   readonly name: string
   readonly number: number
-  readonly message: ReceivedMessage
+  /** The member whose session has brought it. If that one relays it, the message names another. */
+  readonly from: string
+  message: ReceivedMessage
   readonly back: ReturnPath
   readonly run: RunSignal
-  /** Undefined without a deadline. */
-  readonly arrival: Arrival | undefined
+  readonly isTimed: boolean
+  /** When it arrived, and how long it had been on its way. */
+  readonly atMs: Millis
+  readonly waitedMs: Millis
+  readonly timeoutMs: Millis
+  /** Set when its handler begins, unless it has no deadline. */
+  arrival: Arrival | undefined
 }
 
 interface Registered {
-  readonly serve: (request: Asked) => void
+  readonly serve: (request: Asked) => Promise<void>
+  readonly inTurn: boolean
   readonly shedder: LoadShedder
   runs: number
   ends: number
 }
 
+const NEEDS_KEY =
+  'its handler has the option inTurn, and this request has no key; send it with request({ key }), once no member runs release 0.10.0'
 const NOWHERE: ReturnPath = { send: () => {} }
 
 export class Handlers {
@@ -87,6 +103,10 @@ export class Handlers {
     return this.#registeredByName.has(name)
   }
 
+  runsInTurn(name: string): boolean {
+    return this.#registeredByName.get(name)?.inTurn === true
+  }
+
   names(): readonly string[] {
     return [...this.#registeredByName.keys()]
   }
@@ -98,9 +118,10 @@ export class Handlers {
 
   /** Returns a function that ends the handler. */
   register(name: string, handler: Handler): () => void {
-    const run = (request: Asked) => void this.#answer(handler, request, registered)
+    const run = (request: Asked) => this.#answer(handler, request, registered)
     const serve = this.#parts.bindContext?.(run) ?? run
-    const registered: Registered = { serve, shedder: new LoadShedder(), runs: 0, ends: 0 }
+    const inTurn = handler.inTurn === true
+    const registered: Registered = { serve, inTurn, shedder: new LoadShedder(), runs: 0, ends: 0 }
     this.#registeredByName.set(name, registered)
     this.#onChange(name)
     return () => {
@@ -110,37 +131,64 @@ export class Handlers {
     }
   }
 
-  serve(
+  /** Undefined if its deadline has passed. */
+  receive(
     { kind, name, number, sendTime, timeoutMs }: Required<Envelope>,
     message: ReceivedMessage,
-  ): Verdict {
-    const registered = this.#registeredByName.get(name)
-    if (registered === undefined) return false
+  ): Asked | undefined {
     const { clock, links, sender } = this.#parts
     const { from } = message
-    const nowMs = clock.now()
-    const isTimed = kind === KIND.timedRequest
+    const atMs = clock.now()
+    const isTimed = hasDeadline(kind)
     const isRemote = isTimed && from !== sender.selfName
-    const waitedMs = isRemote ? links.sessionWith(from).clock.note(sendTime, nowMs) : 0
-    if (waitedMs > timeoutMs - Math.min(MARGIN_MS, timeoutMs / 10)) {
-      this.#parts.activity.countRefusal(name)
-      return 'expired'
-    }
-    const wayMs = isRemote ? links.paths.lateness.roundTrips.usualMs(from) : 0
-    const leftMs = timeoutMs - waitedMs - wayMs - MARGIN_MS
-    const runs = registered.runs + 1
-    const { ends } = registered
-    const arrival = isTimed ? { atMs: nowMs, timeoutMs, leftMs, waitedMs, runs, ends } : undefined
+    const waitedMs = isRemote ? links.sessionWith(from).clock.note(sendTime, atMs) : 0
+    if (this.#isExpired(name, waitedMs, timeoutMs)) return undefined
     // The delay is an estimate, so it does not shorten the run. The caller cancels on time.
-    const run = new RunSignal(clock, isTimed ? nowMs + timeoutMs : undefined)
+    const run = new RunSignal(clock, isTimed ? atMs + timeoutMs : undefined)
     const back = number === NO_ANSWER ? NOWHERE : sender.returnPath(from)
-    const request = { name, number, message, run, back, arrival }
-    if (arrival && registered.shedder.refuses(arrival)) this.#refuse(request, arrival)
-    else registered.serve(request)
-    return true
+    return {
+      name,
+      number,
+      from,
+      message,
+      run,
+      back,
+      isTimed,
+      atMs,
+      waitedMs,
+      timeoutMs,
+      arrival: undefined,
+    }
   }
 
-  #refuse({ name, number, message: { from }, back }: Asked, { atMs, waitedMs }: Arrival): void {
+  #isExpired(name: string, waitedMs: Millis, timeoutMs: Millis): boolean {
+    const isExpired = waitedMs > timeoutMs - Math.min(MARGIN_MS, timeoutMs / 10)
+    if (isExpired) this.#parts.activity.countRefusal(name)
+    return isExpired
+  }
+
+  /** Resolves when the handler has ended. Undefined if it does not run. A keyed request may have waited here. */
+  begin(request: Asked, hasWaited = false): Promise<void> | undefined {
+    const { name, from, isTimed, run, timeoutMs } = request
+    const { clock, links, sender } = this.#parts
+    const registered = this.#registeredByName.get(name)
+    if (registered === undefined) return undefined
+    if (registered.inTurn && run.ownership === undefined)
+      return void this.fail(request, { message: NEEDS_KEY })
+    if (!isTimed) return registered.serve(request)
+    const atMs = hasWaited ? clock.now() : request.atMs
+    const waitedMs = request.waitedMs + atMs - request.atMs
+    if (this.#isExpired(name, waitedMs, timeoutMs)) return undefined
+    const wayMs = from === sender.selfName ? 0 : links.paths.lateness.roundTrips.usualMs(from)
+    const leftMs = timeoutMs - waitedMs - wayMs - MARGIN_MS
+    const { ends, runs, shedder } = registered
+    request.arrival = { atMs, timeoutMs, leftMs, waitedMs, runs: runs + 1, ends }
+    if (!shedder.refuses(request.arrival)) return registered.serve(request)
+    return void this.refuse(request, waitedMs)
+  }
+
+  /** Refuses a request as overloaded. */
+  refuse({ name, number, from, back, atMs }: Asked, waitedMs: Millis): void {
     const { activity, clock, links, sender, warnings } = this.#parts
     activity.countRefusal(name)
     warnings.warn('overload', { handler: name })
@@ -152,6 +200,15 @@ export class Handlers {
     if (from === sender.selfName) return clock.soon(send)
     links.sessionWith(from).clock.denyDrift(atMs)
     send()
+  }
+
+  /** Aborts the signal of a request that has no handler at work, if its caller cancels it or its session ends. */
+  follow({ from, number, run }: Asked): void {
+    this.#runsOf(from).set(number, run)
+  }
+
+  unfollow({ from, number }: Asked): void {
+    this.#runsByMember.get(from)?.delete(number)
   }
 
   cancel(from: string, number: number): void {
@@ -185,13 +242,13 @@ export class Handlers {
     const message = format?.decode(request.message) ?? request.message
     if (typeof message === 'string') {
       end?.(true)
-      return this.#fail(request, { message, invalid: true })
+      return this.fail(request, { message, invalid: true })
     }
     let hasFailed = false
     const fail = (error: unknown) => {
       hasFailed = true
       if (!run.hasCaused(error)) onError(error, `request ${name}`)
-      this.#fail(request, failureOf(error))
+      this.fail(request, failureOf(error))
     }
     const group = this.#group
     group.working++
@@ -200,8 +257,8 @@ export class Handlers {
     let endCall: (() => void) | undefined
     let runs: Map<number, RunSignal> | undefined
     try {
-      const result = answer(message.withSignalOf(run))
-      if (isThenable(result)) runs = this.#runsOf(message.from).set(number, run)
+      const result = answer(message.withRun(run))
+      if (isThenable(result)) runs = this.#runsOf(request.from).set(number, run)
       if (runs !== undefined) endCall = TurnMeter.of(this.#parts.clock).beginCall()
       const payload = encode(await result)
       const reject = (error: unknown) => isUnsendable(error) && fail(error)
@@ -232,7 +289,7 @@ export class Handlers {
     registered.shedder.ended(arrival, nowMs, registered.ends)
   }
 
-  #fail({ name, number, back }: Asked, failure: Failure): void {
+  fail({ name, number, back }: Asked, failure: Failure): void {
     const send = (kind: Envelope['kind'], content: Payload) =>
       back.send(
         encodeEnvelope({ kind, number, payload: payloadBytes(content) }),

@@ -4,11 +4,23 @@ import type { Millis } from '../../../core/index.ts'
 import type { RequestTarget } from '../../api/messages-api.ts'
 import { type Settle, Wait } from '../../base/async/waiting.ts'
 import { COST_BYTES } from '../../base/budget.ts'
+import type { Alarm } from '../../base/clock.ts'
 import { isInternal } from '../../base/reserved-names.ts'
 import type { Receipt } from '../../network/links/outgoing.ts'
+import type { Route } from '../messages/envelope.ts'
 import type { ReceivedMessage } from '../messages/message.ts'
 import type { AnswerTimes } from './answer-times.ts'
+import type { Move, Tags } from './routes.ts'
 import { isUrgent } from './urgent.ts'
+
+/** The hash of a shard key, and the tags that its owner must have. */
+export interface ShardKey {
+  readonly low: number
+  readonly high: number
+  readonly tags: Tags
+  /** The member for which this node relays the request. */
+  readonly origin?: string | undefined
+}
 
 /** A request that is checked and encoded. */
 export interface Content {
@@ -18,15 +30,51 @@ export interface Content {
   /** A full queue takes the message too. The caller limits the number of these. */
   readonly isControl?: boolean | undefined
   readonly isQuery?: boolean | undefined
+  /** Only in a request that this node relays. */
+  readonly key?: ShardKey | undefined
 }
 
 export const bytesOf = ({ payload, encodedHeaders }: Content): number =>
   payload.length + (encodedHeaders?.length ?? 0)
 
+const KEY_ADVICE =
+  'the handler is slow, or the last owner of the key is silent and keeps it for up to 30 s; try again'
+
 export interface RequestEvents {
   taken(attempt: Attempt): void
   refused(attempt: Attempt, error: unknown): void
   ended(request: OpenRequest): void
+  /** Why keys may have no owner now, with the next step. */
+  keyProblem(): string | undefined
+}
+
+/** What the moves of a lane have shown. */
+export interface Search {
+  readonly declined: Set<string>
+  readonly unreached: Set<string>
+  /** The last move, and the member that made it. */
+  last?: Move & { readonly by: string }
+  moves: number
+}
+
+/** The open requests for one shard (lanes.ts). */
+export interface Lane {
+  readonly id: string
+  readonly name: string
+  readonly key: ShardKey
+  /** In the order of their calls. Those without an attempt wait here. */
+  readonly requests: Set<OpenRequest>
+  state: 'stopped' | 'sending' | 'open'
+  to: string
+  number: number
+  /** The note of requests that follow the first ones. */
+  note: string
+  isRelayed: boolean
+  /** The later requests that must come back before a stopped lane goes on. */
+  awaited: Set<OpenRequest> | undefined
+  search: Search | undefined
+  pauses: number
+  alarm: Alarm | undefined
 }
 
 export class OpenRequest extends Wait<ReceivedMessage> {
@@ -34,7 +82,7 @@ export class OpenRequest extends Wait<ReceivedMessage> {
   readonly target: string | RequestTarget
   readonly name: string
   readonly costBytes: number
-  /** Kept for another attempt, until a member has taken the request. */
+  /** Kept for another attempt, until a member has taken the request. One with a key may still come back. */
   content: Content | undefined
   attempt: Attempt | undefined
   /** The members at which it did not arrive, and the last of their errors. */
@@ -43,6 +91,8 @@ export class OpenRequest extends Wait<ReceivedMessage> {
   /** Whether a further member is left to ask after the present one. */
   hasNext = false
   times: AnswerTimes | undefined
+  key: ShardKey | undefined
+  lane: Lane | undefined
 
   constructor(
     events: RequestEvents,
@@ -59,10 +109,11 @@ export class OpenRequest extends Wait<ReceivedMessage> {
   }
 
   protected describe() {
-    const late = this.attempt
-      ? `no answer from ${this.attempt.to}`
-      : 'no member has a handler for it'
-    return [`request ${this.name}`, late] as const
+    const idle = this.lane ? 'no member serves its key' : 'no member has a handler for it'
+    const late = this.attempt ? `no answer from ${this.attempt.to}` : idle
+    if (this.lane === undefined) return [`request ${this.name}`, late] as const
+    const why = this.events.keyProblem() ?? KEY_ADVICE
+    return [`request ${this.name}`, `${late}; ${why}`] as const
   }
 
   protected undo(): void {
@@ -81,6 +132,7 @@ export class Attempt implements Receipt {
   tookMs: Millis | undefined
   /** It carries its deadline, and can be cancelled. */
   isTimed = false
+  route: Route | undefined
   /** `recalled`: it was never written. `over`: it was answered, or its session has ended. */
   state: 'sent' | 'recalled' | 'uncertain' | 'taken' | 'over' = 'sent'
 

@@ -5,8 +5,9 @@ import { BoundedMap } from '../../../core/base/bounded-map.ts'
 import type { MemberView, Millis } from '../../../core/index.ts'
 import type { RequestTarget } from '../../api/messages-api.ts'
 import type { Clock } from '../../base/clock.ts'
+import { placeOf } from '../../base/key-groups.ts'
 import { Rendezvous } from '../../base/rendezvous.ts'
-import { isInternal } from '../../base/reserved-names.ts'
+import { isInternal, OWN_PREFIX } from '../../base/reserved-names.ts'
 import { passes } from '../../members/snapshots.ts'
 import type { Paths } from '../../network/links/paths.ts'
 import { AnswerTimes } from './answer-times.ts'
@@ -16,11 +17,14 @@ import { mayContain } from './name-filter.ts'
 const GROUPS_MAX = 256
 const NONE: ReadonlySet<string> = new Set()
 
+type Test = (member: string) => boolean
+
 export interface ProvidersParts {
   readonly selfName: string
   readonly clock: Clock
   readonly paths: Pick<Paths, 'isLate' | 'lateAfterMs'>
   readonly members: () => readonly MemberView[]
+  readonly memberView: (name: string) => MemberView | undefined
   readonly hasHandler: (name: string) => boolean
   readonly isOffering: () => boolean
   /** The members to which no connection works. They are asked only if no other is left. */
@@ -48,7 +52,16 @@ interface Group {
   readonly times: AnswerTimes
 }
 
+/** What requests need to know of the leases of shard keys. */
+export interface KeyLeases {
+  /** False beside a member of 0.10.0. Each key then has an owner of its own and no lease, as that member expects. */
+  readonly areGranted: () => boolean
+  /** Why none can be granted now, with the next step. */
+  readonly problem: () => string | undefined
+}
+
 export class Providers {
+  leases: KeyLeases = { areGranted: () => true, problem: () => undefined }
   /** Set once the application has asked for owners among them. */
   onChange: ((member: string) => void) | undefined
   readonly #parts: ProvidersParts
@@ -73,6 +86,50 @@ export class Providers {
 
   rendezvous(name: string, tags: RequestTarget['tags']): Rendezvous {
     return this.#groupOf(name, tags).rendezvous
+  }
+
+  /** The owner of a group of keys, among the members that have the handler and count. */
+  owner(
+    name: string,
+    tags: RequestTarget['tags'],
+    group: number,
+    counts?: Test,
+  ): string | undefined {
+    return this.rendezvous(name, tags).first(placeOf(group), counts)
+  }
+
+  /** One of the other members, with or without handlers. */
+  anyOther(group: number, counts: Test): string | undefined {
+    return this.owner(OWN_PREFIX, undefined, group, counts)
+  }
+
+  /** Whether this node is among the members with the handler. */
+  isOffered(name: string, tags: RequestTarget['tags']): boolean {
+    return this.#groupOf(name, tags).reachable.has(this.#parts.selfName)
+  }
+
+  isLastResort(name: string, tags: RequestTarget['tags']): boolean {
+    return this.#lastResort(name, tags, NONE) !== undefined
+  }
+
+  /** Whether no connection to a member has worked for so long that its keys should move. */
+  isAvoided(member: string): boolean {
+    return this.#parts.avoided(true).includes(member)
+  }
+
+  /** Whether a keyed request can go straight to a member. */
+  reaches(member: string): boolean {
+    const { memberView, selfName } = this.#parts
+    if (member === selfName) return true
+    const view = memberView(member)
+    if (view?.status !== 'alive' && view?.status !== 'suspect') return false
+    return !(view.isLeaf && this.areWorkers(member)) && !this.isAvoided(member)
+  }
+
+  /** Whether this node and another member only dial out, and so cannot reach each other. */
+  areWorkers(member: string): boolean {
+    const { memberView, selfName } = this.#parts
+    return [member, selfName].every((name) => memberView(name)?.isLeaf === true)
   }
 
   /** The next member to ask; undefined if there is none besides those that were tried. */
@@ -108,9 +165,10 @@ export class Providers {
     tags: RequestTarget['tags'] = {},
     tried: Iterable<string>,
   ): string | undefined {
-    const { hasHandler, members, selfName } = this.#parts
+    const { hasHandler, memberView, selfName } = this.#parts
     if (!hasHandler(name) || [...tried].includes(selfName)) return undefined
-    return members().find((view) => view.name === selfName && passes(view, { tags }))?.name
+    const view = memberView(selfName)
+    return view !== undefined && passes(view, { tags }) ? selfName : undefined
   }
 
   #groupOf(name: string, tags: RequestTarget['tags']): Group {

@@ -3,6 +3,7 @@
 
 import type { MemberView } from '../../../core/index.ts'
 import type {
+  HandlerOptions,
   Message,
   MessageOptions,
   RequestTarget,
@@ -10,7 +11,7 @@ import type {
   TypedMessage,
 } from '../../api/messages-api.ts'
 import type { Waiting } from '../../api/waiting-api.ts'
-import { checkFunction, checkWaiting, configError, show } from '../../base/arguments.ts'
+import { checkFunction, checkWaiting, configError, readFlag, show } from '../../base/arguments.ts'
 import { exactJson } from '../../base/json.ts'
 import { namedError } from '../../base/named-error.ts'
 import { checkNames } from '../../base/option-names.ts'
@@ -26,6 +27,7 @@ import {
   decodeEnvelope,
   type Envelope,
   encodeEnvelope,
+  hasDeadline,
   KIND,
   MOVABLE,
   NO_ANSWER,
@@ -36,6 +38,7 @@ import type { ReceivedMessage } from '../messages/message.ts'
 import { checkType, type Format, formatOf } from '../schemas/format.ts'
 import { Asker, type AskerParts } from './asker.ts'
 import { type Handler, Handlers, type HandlersParts } from './handlers.ts'
+import { KeyedCalls } from './keyed-calls.ts'
 import { Offers, type OffersParts } from './offers.ts'
 import { bytesOf, type Content } from './open-request.ts'
 import { Providers } from './providers.ts'
@@ -56,12 +59,14 @@ export interface Question extends Content {
 export interface RequestsParts extends AskerParts, HandlersParts, OffersParts {
   readonly gate: JoinGate
   readonly members: () => readonly MemberView[]
+  readonly memberView: (name: string) => MemberView | undefined
   /** Receives the error of a handler. */
   readonly onError: Handler['onError']
 }
 
 export class Requests {
   readonly providers: Providers
+  readonly keyed: KeyedCalls
   readonly #parts: RequestsParts
   readonly #asker: Asker
   readonly #handlers: Handlers
@@ -86,12 +91,20 @@ export class Requests {
       clock: parts.clock,
       paths: parts.links.paths,
       members: parts.members,
+      memberView: parts.memberView,
       hasHandler: (name) => this.#handlers.has(name),
       isOffering: () => !this.#offers.hasEnded,
       avoided: (hasKey) => parts.links.avoided(hasKey),
       firstCursor: parts.clock.seed() % 2 ** 20,
     })
     this.#asker = new Asker(parts, this.providers)
+    this.keyed = new KeyedCalls({
+      selfName,
+      limits: parts.limits,
+      handlers: this.#handlers,
+      asker: this.#asker,
+      isLeaving: () => this.#offers.hasEnded,
+    })
   }
 
   // ---- asking ---------------------------------------------------------------------------
@@ -189,17 +202,28 @@ export class Requests {
 
   // ---- answering ------------------------------------------------------------------------
 
-  readonly onRequest = (given: string, answer: Handler['answer'], type?: AnyType): (() => void) => {
+  readonly onRequest = (
+    given: string,
+    answer: Handler['answer'],
+    type?: AnyType & HandlerOptions,
+  ): (() => void) => {
     const name = wireName(given)
     checkFunction('answer', answer)
     checkType('requestType', type)
+    const inTurn = readFlag('inTurn', type ?? {})
     if (this.#handlers.has(name) && !isInternal(name))
       throw configError(
         `handler ${show(given)}: this node has one with that name; choose another name, or first call the function that onRequest has returned`,
       )
     const { format, answerFormat } = this.#formatsOf(name, type)
     const encode = (value: unknown) => encodeWith(answerFormat, value)
-    return this.#handlers.register(name, { answer, format, encode, onError: this.#parts.onError })
+    return this.#handlers.register(name, {
+      answer,
+      format,
+      encode,
+      inTurn,
+      onError: this.#parts.onError,
+    })
   }
 
   /** Answers with bytes that never change, so they need no copy. Only the member that asked receives an error. */
@@ -236,11 +260,21 @@ export class Requests {
     const { kind, number } = envelope
     // Gossip takes a moment to withdraw the handlers. A run that began now could outlast the leave.
     if (kind === KIND.timedRequest && number >= MOVABLE && this.#offers.hasEnded) return false
-    if (kind === KIND.request || kind === KIND.timedRequest)
-      return this.#handlers.serve(envelope, message)
+    if (kind === KIND.request || hasDeadline(kind)) return this.#serve(envelope, message)
     if (kind === KIND.cancel) this.#handlers.cancel(message.from, number)
     else if (kind === KIND.clock) links.sessionWith(message.from).clock.reset(number, clock.now())
     else this.#asker.answered(envelope, message)
+    return true
+  }
+
+  /** A keyed request needs no handler here: it may be relayed, or wait behind earlier ones for the next owner. */
+  #serve(envelope: Required<Envelope>, message: ReceivedMessage): Verdict {
+    const { name, route } = envelope
+    if (route === undefined && !this.#handlers.has(name)) return false
+    const asked = this.#handlers.receive(envelope, message)
+    if (asked === undefined) return 'expired'
+    if (route === undefined) void this.#handlers.begin(asked)
+    else this.keyed.receive(asked, route)
     return true
   }
 
@@ -271,6 +305,7 @@ export class Requests {
     this.#asker.sessionEnded(name, error)
     this.providers.sessionEnded(name)
     this.#handlers.sessionEnded(name, error)
+    this.keyed.sessionEnded(name)
   }
 
   /** Stops offering handlers, and waiting for late receipts. Returns a count of those that are at work now, which falls as they end. */
@@ -289,6 +324,7 @@ export class Requests {
 
   #providerChanged(name: string): void {
     this.providers.changed(name)
+    this.keyed.keeper?.providersChanged()
     this.#asker.unrouted.memberChanged(name)
   }
 }

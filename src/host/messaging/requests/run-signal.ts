@@ -1,10 +1,14 @@
 // The signal of one run of a handler. Most handlers never read it, so it is made when they do.
 
 import { HearsayError, type Millis } from '../../../core/index.ts'
+import type { KeyOwnership } from '../../api/ownership-api.ts'
 import type { Alarm, Clock } from '../../base/clock.ts'
 import { isError } from '../../base/thrown.ts'
 
 export class RunSignal {
+  ownership: KeyOwnership | undefined
+  /** Set while the request waits for its key. */
+  onAbort: (() => void) | undefined
   readonly #clock: Clock
   #deadlineMs: Millis | undefined
   #controller: AbortController | undefined
@@ -41,6 +45,7 @@ export class RunSignal {
   abort(reason: Error): void {
     this.end()
     this.#reason ??= reason
+    this.onAbort?.()
     // Listeners of the application must not run while a link changes its session.
     void Promise.resolve().then(() => this.#controller?.abort(this.#reason))
   }

@@ -297,7 +297,7 @@ export class Lease {
 }
 
 /** Calls `check` whenever the signal is read. After a pause, a job may continue before any timer has run. */
-function checkedSignal(signal: AbortSignal, check: () => void): AbortSignal {
+export function checkedSignal(signal: AbortSignal, check: () => void): AbortSignal {
   for (const name of ['aborted', 'reason', 'throwIfAborted']) {
     const get = () => {
       check()

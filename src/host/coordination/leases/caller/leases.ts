@@ -83,7 +83,7 @@ export interface LeasesParts {
 export class Leases implements AttemptParts {
   /** Counts the calls of this node, until they give up or release their key. */
   readonly budget: Budget
-  /** The waits of jobs. Those of locks end later, since work that has begun may need a lock. */
+  /** The waits of jobs. Those of locks and shards end later, since work that has begun may need them. */
   readonly pauses: WaitGroup
   readonly client: VoterClient
   readonly council: Council
@@ -145,7 +145,7 @@ export class Leases implements AttemptParts {
   }
 
   pausesOf({ kind }: Call): WaitGroup {
-    return kind === 'lock' ? this.#lockPauses : this.pauses
+    return kind === 'lock' || kind === 'request' ? this.#lockPauses : this.pauses
   }
 
   // ---- taking keys ------------------------------------------------------------------------
@@ -420,8 +420,10 @@ export class Leases implements AttemptParts {
       leaseMs: call.leaseMs ?? LEASE_MS,
       showsExit: this.#showsExits && !this.host.roster.leaves.has(this.host.selfName),
       onLost: ({ message }) => {
-        this.lostCount++
         this.faults.count('lease', titleOf(call))
+        // A member loses hundreds of shards at once, and they log one line.
+        if (call.kind === 'request') return
+        this.lostCount++
         logger.warn({ why: message }, 'a job has lost its lease, and its signal aborts')
       },
       onEnd: (releasedRun) => this.held.delete(lease, releasedRun),

@@ -15,6 +15,11 @@ import { type NoQuorum, noQuorumText } from './misses.ts'
 /** A nightly job is still reported on the next day, unless the members have changed. */
 const KEPT_MS = 86_400_000
 
+const WORDS: Partial<Record<Call['kind'], readonly [what: string, effect: string]>> = {
+  lock: ['lock', 'is not granted'],
+  request: ['shard key', 'has no owner'],
+}
+
 interface StallRow {
   readonly stall: Stall
   readonly untilMs: Millis
@@ -58,8 +63,7 @@ export class Stalls {
     const stall = { name, reached, needed }
     const living = roster.names.size
     const fields = { job: name, why: noQuorumText({ reached, needed, why }) }
-    const [what, effect] =
-      call.kind === 'lock' ? ['lock', 'is not granted'] : ['job', 'does not run']
+    const [what, effect] = WORDS[call.kind] ?? ['job', 'does not run']
     warnEachMinute(this.#host, fields, `a ${what} lacks its quorum, and ${effect}`, name)
     // The council reports its own obstacles for as long as they last.
     const lacksMembers = typeof call.quorum === 'number' && living < call.quorum

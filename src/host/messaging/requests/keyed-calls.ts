@@ -1,0 +1,200 @@
+// The keyed requests that this node receives. Each goes to the keeper of the shards, which lets it wait, begins it, or
+// turns it away. A caller that cannot reach the owner has its request relayed instead.
+//
+// Invariant: once a request of a lane is turned away, so is each later one. Otherwise it would run before the
+// earlier one, which its caller sends again (lanes.ts).
+
+import type { KeyOwnership } from '../../api/ownership-api.ts'
+import { COST_BYTES } from '../../base/budget.ts'
+import { failureOf } from '../../base/failure.ts'
+import { groupOfHash } from '../../base/key-groups.ts'
+import { reasonOf } from '../../network/links/errors.ts'
+import { type MessageLimits, QueueSize } from '../../network/links/limits.ts'
+import { UNAWAITED } from '../../network/links/outgoing.ts'
+import { cutText } from '../../network/links/slab.ts'
+import { encodeEnvelope, KIND, type Route } from '../messages/envelope.ts'
+import type { Failure } from '../messages/failure.ts'
+import { encodeHeaders } from '../messages/headers.ts'
+import { ReceivedMessage } from '../messages/message.ts'
+import type { Asker } from './asker.ts'
+import type { Asked, Handlers } from './handlers.ts'
+import { type Move, type Note, readNote } from './routes.ts'
+
+/** The lanes of one caller whose moves are remembered. An earlier one has long had all its requests back. */
+const MOVED_LANES_MAX = 4096
+const DECLINED: Move = { why: 'declined' }
+
+export interface ShardKeeper {
+  enter(call: KeyedCall): void
+  /** The members that offer a handler may have changed. */
+  providersChanged(): void
+}
+
+export interface KeyedCallsParts {
+  readonly selfName: string
+  readonly limits: MessageLimits
+  readonly handlers: Handlers
+  readonly asker: Asker
+  readonly isLeaving: () => boolean
+}
+
+export class KeyedCalls {
+  /** Set by the part that holds the leases, before any request arrives. */
+  keeper: ShardKeeper | undefined
+  readonly parts: KeyedCallsParts
+  readonly queue: QueueSize
+  readonly #movedByCaller = new Map<string, Map<number, Move>>()
+  #count = 0
+
+  constructor(parts: KeyedCallsParts) {
+    this.parts = parts
+    this.queue = new QueueSize(
+      parts.limits,
+      'the owner of their key, or their turn',
+      COST_BYTES.call,
+    )
+  }
+
+  receive(asked: Asked, route: Route): void {
+    const note = readNote(route.note)
+    const { origin, detour } = note
+    const { payload, headers } = asked.message
+    if (origin !== undefined) asked.message = new ReceivedMessage(origin, payload, headers)
+    const call = new KeyedCall(this, asked, route, note, this.#count++)
+    const move = this.moveOf(asked.from, route.lane)
+    if (move !== undefined) call.turnAway(move)
+    else if (detour !== 'relay') this.keeper?.enter(call)
+    else if (this.parts.isLeaving()) call.turnAway(DECLINED)
+    else void this.#relay(call, asked, route)
+  }
+
+  moveOf(caller: string, lane: number): Move | undefined {
+    return this.#movedByCaller.get(caller)?.get(lane)
+  }
+
+  noteMove(caller: string, lane: number, move: Move): void {
+    const moved = this.#movedByCaller.get(caller) ?? new Map<number, Move>()
+    this.#movedByCaller.set(caller, moved.set(lane, move))
+    if (moved.size > MOVED_LANES_MAX) moved.delete(moved.keys().next().value as number)
+  }
+
+  sessionEnded(member: string): void {
+    this.#movedByCaller.delete(member)
+  }
+
+  async #relay(call: KeyedCall, asked: Asked, { low, high }: Route): Promise<void> {
+    const { asker, handlers } = this.parts
+    const { back, from, message, name, number, run, timeoutMs } = asked
+    const key = { low, high, tags: call.note.tags, origin: from }
+    handlers.follow(asked)
+    try {
+      const encodedHeaders = encodeHeaders(message.headers)
+      const content = { name, payload: message.payload, encodedHeaders, key }
+      const answer = await asker.ask(key, content, { signal: run.signal, timeoutMs })
+      const { from: owner, payload } = answer
+      const envelope = encodeEnvelope({ kind: KIND.relayedAnswer, number, name: owner, payload })
+      back.send(envelope, UNAWAITED, 'control')
+    } catch (error) {
+      if (reasonOf(error) === 'no-listener') call.turnAway(DECLINED)
+      else if (!run.isAborted) handlers.fail(asked, relayedFailure(error))
+    }
+    handlers.unfollow(asked)
+    run.end()
+  }
+}
+
+/** One keyed request that has not begun. */
+export class KeyedCall {
+  readonly note: Note
+  /** Grows with each arrival. */
+  readonly order: number
+  readonly group: number
+  /** Tells the keys of a group apart, by 53 bits of their hash. */
+  readonly keyId: number
+  readonly #calls: KeyedCalls
+  readonly #asked: Asked
+  readonly #lane: number
+  #isWaiting = false
+
+  constructor(calls: KeyedCalls, asked: Asked, route: Route, note: Note, order: number) {
+    this.note = note
+    this.order = order
+    this.group = groupOfHash(route.low)
+    this.keyId = (route.low >>> 11) * 2 ** 32 + route.high
+    this.#calls = calls
+    this.#asked = asked
+    this.#lane = route.lane
+  }
+
+  get name(): string {
+    return this.#asked.name
+  }
+
+  /** Whether this node has sent it. */
+  get isOwn(): boolean {
+    return this.#asked.from === this.#calls.parts.selfName
+  }
+
+  get inTurn(): boolean {
+    return this.#calls.parts.handlers.runsInTurn(this.name)
+  }
+
+  /** Calls `onGone` when the caller no longer waits. Returns false if it has refused the request for lack of room. */
+  wait(onGone: () => void): boolean {
+    if (this.#isWaiting) return true
+    const { parts, queue } = this.#calls
+    const refusal = queue.add(this.#asked.message.payload.length)
+    if (refusal !== undefined) {
+      parts.handlers.refuse(this.#asked, 0)
+      return false
+    }
+    this.#isWaiting = true
+    parts.handlers.follow(this.#asked)
+    this.#asked.run.onAbort = () => {
+      this.#endWait()
+      onGone()
+    }
+    return true
+  }
+
+  /** Resolves when the handler has ended. Undefined if it does not run. */
+  begin(ownership: KeyOwnership): Promise<void> | undefined {
+    const { handlers } = this.#calls.parts
+    const asked = this.#asked
+    const move = this.#isWaiting ? this.#calls.moveOf(asked.from, this.#lane) : undefined
+    if (move !== undefined || !handlers.has(this.name)) return void this.turnAway(move ?? DECLINED)
+    const hasWaited = this.#isWaiting
+    this.#endWait()
+    asked.run.ownership = ownership
+    return asked.run.isAborted ? undefined : handlers.begin(asked, hasWaited)
+  }
+
+  turnAway(move: Move): void {
+    const { back, from, number } = this.#asked
+    this.#endWait()
+    this.#calls.noteMove(from, this.#lane, move)
+    const payload = cutText(JSON.stringify(move))
+    back.send(encodeEnvelope({ kind: KIND.moved, number, payload }), UNAWAITED, 'control')
+  }
+
+  fail(error: unknown): void {
+    this.#endWait()
+    this.#calls.parts.handlers.fail(this.#asked, failureOf(error))
+  }
+
+  #endWait(): void {
+    if (!this.#isWaiting) return
+    this.#isWaiting = false
+    this.#asked.run.onAbort = undefined
+    this.#calls.queue.remove(this.#asked.message.payload.length)
+    this.#calls.parts.handlers.unfollow(this.#asked)
+  }
+}
+
+/** The caller gets the error of the handler as if it had asked the owner itself. */
+function relayedFailure(error: unknown): Failure {
+  const reason = reasonOf(error)
+  if (reason === 'failed') return failureOf((error as Error).cause)
+  const refusedAfterMs = reason === 'overloaded' ? 0 : undefined
+  return { ...failureOf(error), invalid: reason === 'invalid', refusedAfterMs }
+}
