@@ -34,6 +34,7 @@ const RARE_REQUESTS = {
   'hearsay:once-connected': 'hearsay:departed run',
   'hearsay:holder': { name: 'lock', termId: '' },
   'hearsay:remove': 'gone',
+  'hearsay:slots': ['rmap\0key'],
   'hearsay:readable': 'map\0{}',
   'hearsay:schedule-runs': [
     { job: 'other', plannedMs: 0, ttlMs: 1000, ageMs: 5, starts: 1, leaves: 1, runner: 'gone' },

@@ -22,11 +22,13 @@ import type { LeafCommand } from './leaf-commands.ts'
 import type { Receipt, ViewAnswer } from './member-answers.ts'
 import type { Change, MemberView, Status } from './member-view.ts'
 import type { MetaCommand } from './meta-commands.ts'
-import type { MarkScope, SharedChange, StateReads, WriteMark } from './state-io.ts'
+import type { StateCommand } from './state-commands.ts'
+import type { SharedChange, StateReads } from './state-io.ts'
 
 export type * from './key-io.ts'
 export type * from './member-answers.ts'
 export type * from './member-view.ts'
+export type { Quorum } from './state-commands.ts'
 export type * from './state-io.ts'
 
 export type {
@@ -132,9 +134,6 @@ export interface Reads {
 
 // ---- commands ---------------------------------------------------------------------
 
-/** So many members, enough to form a majority with us, all living ones, or a named one. */
-type SyncPeers = number | 'majority' | 'all' | { readonly name: string }
-
 /** A request of the application to the core. */
 export type Command =
   /**
@@ -183,48 +182,6 @@ export type Command =
       readonly payload: Uint8Array
       readonly reliable: boolean
     }
-  /** Sets a key of our own; outcome `ok`, `too-large`, `no-room`, `unannounced`, `leaving`. */
-  | {
-      readonly kind: 'state-set'
-      readonly key: string
-      readonly value: Uint8Array
-      /** Its time to live; without it, the key does not expire. */
-      readonly ttlMs?: Millis | undefined
-      /** Waits for acknowledgements: outcome `acknowledged` in place of `ok`. */
-      readonly acks?: Quorum | undefined
-    }
-  /** Deletes a key of our own, if it exists; outcomes as above. */
-  | { readonly kind: 'state-delete'; readonly key: string; readonly acks?: Quorum | undefined }
-  /**
-   * Applies an operation to a key of a shared map; outcome `ok`, `too-large`, `too-many`,
-   * `no-room`, `clock-ahead`, `unannounced`, `leaving`.
-   */
-  | {
-      readonly kind: 'state-put'
-      /** At least one character, none of them NUL. */
-      readonly map: string
-      /** May be empty. At most 256 bytes together with map and kind. */
-      readonly key: string
-      readonly op: SlotOp
-      readonly acks?: Quorum | undefined
-    }
-  /** Compares state with other members until we hold all that they held. Outcome `synced`, also after a timeout. */
-  | { readonly kind: 'state-sync'; readonly peers: SyncPeers; readonly timeoutMs: Millis }
-  /** Waits for the writes of a mark that `from` has brought; outcome `ok`, `timeout`, or `full` if they are refused here. */
-  | {
-      readonly kind: 'state-await'
-      readonly mark: WriteMark
-      readonly from: string
-      readonly timeoutMs: Millis
-    }
-  /** Sends these writes now; outcome `ok`. */
-  | { readonly kind: 'state-flush'; readonly scope: MarkScope }
-  /** A caller waits for the unsent writes. With `isInTurn`, it made them as soon as its last call had ended. Outcome `ok`. */
-  | { readonly kind: 'state-hurry'; readonly isInTurn: boolean }
-  /** Begins to hand over the writes made so far, as `leave` does, but admits further ones. Outcome `ok`, at once. */
-  | { readonly kind: 'state-hand-over'; readonly timeoutMs: Millis }
-  /** Sets the rules by which custom values of this map are merged; outcome `ok`. */
-  | { readonly kind: 'state-define'; readonly map: string; readonly rules: CustomRules }
   /** Removes a dead or left member from this node; outcome `ok`, `alive`, `unknown`. */
   | { readonly kind: 'remove'; readonly name: string }
   /** Measures the round trip to a member; outcome `rtt`, `unknown`, `timeout`. */
@@ -245,16 +202,7 @@ export type Command =
   /** Asks members when and from whom they first received an event; outcome `coverage`. */
   | { readonly kind: 'ask-event'; readonly event: EventId; readonly timeoutMs: Millis }
   | KeyCommand
-
-/** The number of members that must hold a write, including ourselves, and the time limit. */
-export interface Quorum {
-  /**
-   * `second`: two, or this node while it is alone. `majority`: more than half of the members that hold state,
-   * or the newer of two equal halves. `all`: the living ones.
-   */
-  readonly needed: number | 'second' | 'majority' | 'all'
-  readonly timeoutMs: Millis
-}
+  | StateCommand
 
 /** An address to join, and the seed as the user wrote it, for messages. */
 export interface JoinTarget {

@@ -105,13 +105,8 @@ export function sharedMap<In, T>(parts: MapParts<In, T>, map: string): SharedMap
       checkFunction('next', next)
       checkStateOptions(options)
       readFlag('lease', options)
-      return await space.update(key, options, () => {
-        const present = space.find(key)?.value
-        const value = next(present && open(parts, key, copyBytes(present.value)))
-        if (value === undefined) return undefined
-        const bytes = (present && codec.edit?.(present.value, value)) ?? codec.encode(value)
-        return setOp(parts, options, bytes, present)
-      })
+      const op = () => updateOp(parts, { key, next, options }, space.find(key)?.value)
+      return await space.update(key, options, op)
     },
     has(key) {
       const bytes = find(key)
@@ -133,6 +128,24 @@ export function sharedMap<In, T>(parts: MapParts<In, T>, map: string): SharedMap
     },
     watch: (options) => space.watch(mapView(entryOf), options),
   }
+}
+
+interface Update<In, T> {
+  readonly key: string
+  readonly next: (value: T | undefined) => In | undefined
+  readonly options: MapWriteOptions
+}
+
+function updateOp<In, T>(
+  parts: MapParts<In, T>,
+  { key, next, options }: Update<In, T>,
+  present: ValueOf<'register'> | undefined,
+): SlotOp | undefined {
+  const { codec } = parts
+  const value = next(present && open(parts, key, copyBytes(present.value)))
+  if (value === undefined) return undefined
+  const bytes = (present && codec.edit?.(present.value, value)) ?? codec.encode(value)
+  return setOp(parts, options, bytes, present)
 }
 
 /** An update passes the value that it replaces, and keeps its end, or its lease on this node, unless it names another. */

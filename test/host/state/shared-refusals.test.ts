@@ -144,7 +144,7 @@ describe('what the core says', () => {
     await cluster.node('n4').state.map('m').set('known', 1)
     await cluster.run(2000)
     cluster.partition(['n4'], { healMs: 400_000 })
-    await cluster.node('n4').state.map('m').set('unknown', 1)
+    await cluster.node('n4').state.map('m').set('unknown', 1, { acks: 1 })
     await cluster.run(390_000)
     expect(events.sort()).toEqual(['n1', 'n2', 'n3'].map((name) => `${name}: n4 failed`))
     await cluster.run(120_000)

@@ -2,6 +2,7 @@
 // lock, an update, and a delete on another member. Some values are large, since members fetch those after the message.
 
 import type { Node } from 'hearsay'
+import type { Random } from 'hearsay/core'
 import { pick } from '../plan.ts'
 import { areWorkers, type Call, type MakeWorkload, NEVER, type Run, type World } from '../world.ts'
 
@@ -44,62 +45,43 @@ interface Read {
   readonly isFresh: boolean
 }
 
+/** One of the four promises. `act` lets two members meet. */
+interface Part {
+  start?(run: Run): void
+  act(run: Run, other: Run): void
+  /** `reader` has lived to the end. */
+  check(reader: Node | undefined): void
+}
+
 export const causality: MakeWorkload = (world, random) => {
-  const messages: Read[] = []
-  const sections: Read[] = []
-  const updates: Call<{ readonly acked: number }>[] = []
-  const deletes: { write: Call<unknown>; call: Call<unknown>; has: (node: Node) => boolean }[] = []
-  /** The resolved write of a section with the highest number. */
-  let last: { readonly write: Call<unknown>; readonly number: number } | undefined
-
-  function tell(run: Run, to: Run): void {
-    const route = pick(random, ROUTES)
-    const { node } = run
-    world.call(run, `write before a ${route}`, async (id) => {
-      await numbers(node).set(run.id, padded(id))
-      if (route === 'request') await node.request(to.name, NAME, `${id}`)
-      else if (route === 'send') await node.channel(NAME).send(to.name, `${id}`)
-      else if (route === 'broadcast') await node.broadcast(NAME, `${id}`)
-      else await topicOf(node, route === 'publish').publish(`${id}`)
-    })
+  const telling = messages(world, random)
+  const others = [sections(world), updates(world), deletes(world, random)]
+  return {
+    start: (run) => telling.start?.(run),
+    act(run) {
+      const other = pick(random, world.callers)
+      if (run.readyMs === NEVER || other.readyMs === NEVER || areWorkers(run, other)) return
+      pick(random, [telling, telling, ...others]).act(run, other)
+    },
+    check() {
+      const reader = world.callers.find(({ readyMs }) => readyMs < NEVER)?.node
+      for (const part of [telling, ...others]) part.check(reader)
+    },
   }
+}
 
-  function raise(run: Run): void {
-    const section = async (id: number, signal: AbortSignal) => {
-      const number = numberAt(run.node, 'locked') + 1
-      const read = { reader: run, atMs: world.nowMs }
-      if (last !== undefined) sections.push({ ...read, ...last, isFresh: number > last.number })
-      const { acked } = await numbers(run.node).set('locked', padded(number))
-      if (acked > 1 && !signal.aborted) last = { write: world.calls[id] as Call<unknown>, number }
-      await world.sleep(run, id % 3 === 0 ? 200 : 0)
-    }
-    world.call(run, 'lock around a write', (id) =>
-      run.node.lock(NAME, ({ signal }) => section(id, signal), { timeoutMs: WAIT_MS }),
-    )
-  }
+const callOf = (world: World, id: number) => world.calls[id] as Call<unknown>
 
-  function writeAndDelete(run: Run, other: Run): void {
-    const { write, remove, has } = pick(random, KINDS)
-    world.call(run, 'write before a delete', async (id) => {
-      await write(run.node, `${id}`)
-      if (!world.callers.includes(other)) return
-      const call = world.call(other, 'delete', () => remove(other.node, `${id}`))
-      deletes.push({
-        write: world.calls[id] as Call<unknown>,
-        call,
-        has: (node) => has(node, `${id}`),
-      })
-    })
-  }
-
+function messages(world: World, random: Random): Part {
+  const reads: Read[] = []
   return {
     start(reader) {
       const { node } = reader
       const hear = ({ text }: { readonly text: string }) => {
-        const write = world.calls[Number(text)] as Call<unknown>
+        const write = callOf(world, Number(text))
         if (reader.readyMs === NEVER || reader.stopMs < NEVER) return ''
         const isFresh = numberAt(node, write.run.id) >= write.id
-        messages.push({ write, reader, atMs: world.nowMs, isFresh })
+        reads.push({ write, reader, atMs: world.nowMs, isFresh })
         return ''
       }
       node.onRequest(NAME, hear)
@@ -110,37 +92,89 @@ export const causality: MakeWorkload = (world, random) => {
           .subscribe(hear)
           .catch(() => {})
     },
-    act(run) {
-      const other = pick(random, world.callers)
-      if (run.readyMs === NEVER || other.readyMs === NEVER || areWorkers(run, other)) return
-      const append = (one: Run) => (id: number) =>
-        lists(one.node).update('ids', (ids = []) => [...ids, id], { timeoutMs: WAIT_MS })
-      pick(random, [
-        () => tell(run, other),
-        () => tell(run, other),
-        () => [raise(run), raise(other)],
-        () => [run, other].map((one) => updates.push(world.call(one, 'update', append(one)))),
-        () => writeAndDelete(run, other),
-      ])()
+    act(run, to) {
+      const route = pick(random, ROUTES)
+      const { node } = run
+      world.call(run, `write before a ${route}`, async (id) => {
+        await numbers(node).set(run.id, padded(id))
+        if (route === 'request') await node.request(to.name, NAME, `${id}`)
+        else if (route === 'send') await node.channel(NAME).send(to.name, `${id}`)
+        else if (route === 'broadcast') await node.broadcast(NAME, `${id}`)
+        else await topicOf(node, route === 'publish').publish(`${id}`)
+      })
     },
     check() {
-      for (const read of messages) checkRead(world, 'receiver sees the write', read)
-      const hasOneHolder = world.plan.splitBrain === undefined
-      for (const read of hasOneHolder ? sections : [])
-        checkRead(world, 'next holder sees the write', read)
-      const reader = world.callers.find(({ readyMs }) => readyMs < NEVER)?.node
-      if (reader === undefined) return
+      for (const read of reads) checkRead(world, 'receiver sees the write', read)
+    },
+  }
+}
+
+function sections(world: World): Part {
+  const reads: Read[] = []
+  /** The last resolved write of a section. */
+  let last: { readonly write: Call<unknown>; readonly number: number } | undefined
+  async function section(reader: Run, id: number, signal: AbortSignal): Promise<void> {
+    const number = numberAt(reader.node, 'locked') + 1
+    if (last !== undefined)
+      reads.push({ write: last.write, reader, atMs: world.nowMs, isFresh: number > last.number })
+    const { acked } = await numbers(reader.node).set('locked', padded(number))
+    if (acked > 1 && !signal.aborted) last = { write: callOf(world, id), number }
+    if (id % 3 === 0) await world.sleep(reader, 200)
+  }
+  return {
+    act(...runs) {
+      for (const run of runs)
+        world.call(run, 'lock around a write', (id) =>
+          run.node.lock(NAME, ({ signal }) => section(run, id, signal), { timeoutMs: WAIT_MS }),
+        )
+    },
+    check() {
+      if (world.plan.splitBrain !== undefined) return
+      for (const read of reads) checkRead(world, 'next holder sees the write', read)
+    },
+  }
+}
+
+function updates(world: World): Part {
+  const calls: Call<{ readonly acked: number }>[] = []
+  const append = ({ node }: Run, id: number) =>
+    lists(node).update('ids', (ids = []) => [...ids, id], { timeoutMs: WAIT_MS })
+  return {
+    act(...runs) {
+      for (const run of runs) calls.push(world.call(run, 'update', (id) => append(run, id)))
+    },
+    check(reader) {
+      if (reader === undefined || world.plan.splitBrain !== undefined) return
       const kept = new Set(lists(reader).get('ids'))
-      for (const call of hasOneHolder ? updates : []) {
+      for (const call of calls) {
         if ((call.value?.acked ?? 0) < 2 || mayBeLost(world, call, world.nowMs)) continue
         if (world.runs.some((run) => hasWarned(world, run, call.atMs, world.nowMs))) continue
         world.checkThat('update is kept', 'delivery', call, kept.has(call.id), 'is lost')
       }
-      for (const { write, call, has } of deletes) {
-        if (call.value === undefined || mayBeLost(world, call, world.nowMs)) continue
-        // Members behind a fault may be the only ones with the write, and a delete asks only 16.
-        if (!world.isHealthy(write.atMs, call.settledMs) || world.runs.length > 17) continue
-        world.checkThat('delete wins', 'order', call, !has(reader), 'leaves the key')
+    },
+  }
+}
+
+function deletes(world: World, random: Random): Part {
+  const all: { write: Call<unknown>; call: Call<unknown>; has: (typeof KINDS)[0]['has'] }[] = []
+  return {
+    act(run, other) {
+      const { write, remove, has } = pick(random, KINDS)
+      world.call(run, 'write before a delete', async (id) => {
+        await write(run.node, `${id}`)
+        if (!world.callers.includes(other)) return
+        const call = world.call(other, 'delete', () => remove(other.node, `${id}`))
+        all.push({ write: callOf(world, id), call, has })
+      })
+    },
+    check(reader) {
+      // A delete asks only 16 members.
+      if (reader === undefined || world.runs.length > 17) return
+      for (const { write, call, has } of all) {
+        // Members behind a fault may be the only ones with the write.
+        if (call.value === undefined || !world.isHealthy(write.atMs, call.settledMs)) continue
+        if (mayBeLost(world, call, world.nowMs)) continue
+        world.checkThat('delete wins', 'order', call, !has(reader, `${write.id}`), 'leaves the key')
       }
     },
   }
