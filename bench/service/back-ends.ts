@@ -44,7 +44,6 @@ async function hearsay(
     keyring: [new Uint8Array(32).fill(7)],
     ...(address !== undefined && { join: address }),
   })
-  await node.state.ready({ required: true })
   const limiter = flexibleLimiter(node, { ...LIMIT, ...limit })
   const flags = node.state.map<boolean>('flags')
   const changes = node.topic('changes', { receipts: false })

@@ -73,7 +73,6 @@ async function countRuns(dns: NameServer, name: string, network: string, start: 
       ...seeds,
     })
     nodes.push(node)
-    await node.state.ready({ required: true, timeoutMs: START_MS })
     if (quorum !== undefined) list(bind)
     await node.once('migrate', () => runs++, {
       ttlMs: 3_600_000,

@@ -36,7 +36,6 @@ const node = await createNode({
   ...(name === LASTING ? { state: { dataDir: join(dirname(file), name) } } : { join: seeds }),
   logger: { debug: ignore, info: ignore, warn: log('warning'), error: log('wrong') },
 })
-await node.state.ready({ required: true })
 const calls = Object.entries(await startFeatures(node, note))
 const stopSchedule = startSchedule(node, note)
 const server = createServer(metrics(node))

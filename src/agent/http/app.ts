@@ -11,7 +11,7 @@ import { jsonText } from '../terminal/text.ts'
 import { valueFormOf } from './accept.ts'
 import type { AgentSide } from './agent-side.ts'
 import { type Reading, readBody, readNoBody, readQuery, readValue } from './bodies.ts'
-import { type Call, Refused } from './call.ts'
+import { afterJoin, type Call, Refused } from './call.ts'
 import { eventStream } from './event-stream.ts'
 import { type AccessGuard, type Refusal, refuse } from './guard.ts'
 import { handlers } from './handlers.ts'
@@ -154,7 +154,7 @@ async function answer<Id extends Exclude<RouteId, StreamRouteId>>(
     signal: context.req.raw.signal,
   }
   // The schemas of this route have read query and body, but the compiler cannot connect the types.
-  const result: unknown = await handlers[id](call as Call<Id>)
+  const result: unknown = await afterJoin(call, () => handlers[id](call as Call<Id>))
   if (route.answer.kind === 'value') return valueResponse(result, context.req.header('accept'))
   if (typeof result !== 'string') return jsonResponse(200, result)
   return new Response(result, { headers: { 'Content-Type': 'text/plain; version=0.0.4' } })

@@ -1,5 +1,6 @@
 // The input of a route handler, and the error that it throws to refuse a request.
 
+import { codeOf } from '../../host/base/thrown.ts'
 import type { AgentSide } from './agent-side.ts'
 import type { Refusal } from './guard.ts'
 import type { AnswerOf, BodyOf, QueryOf, RouteId, StreamRouteId } from './routes.ts'
@@ -39,6 +40,23 @@ export async function catchUp(call: {
   const { sync: peers, timeoutMs } = query
   if (peers !== undefined) await agent.node.state.sync({ peers, timeoutMs, signal })
   return agent
+}
+
+/** Covers the start of a first member, so that a script can ask an agent that it has just started. */
+export const JOIN_WAIT_MS = 3000
+
+/** Repeats a handler whose read came before the join. It has changed nothing, since a write would have waited. */
+export async function afterJoin<T>(
+  { agent, signal }: { readonly agent: AgentSide; readonly signal: AbortSignal },
+  handle: () => Promise<T>,
+): Promise<T> {
+  try {
+    return await handle()
+  } catch (error) {
+    if (codeOf(error) !== 'HEARSAY_NOT_READY') throw error
+    await agent.node.ready({ timeoutMs: JOIN_WAIT_MS, signal }).catch(() => {})
+    return await handle()
+  }
 }
 
 /** Thrown by a handler to refuse a request with an error code of its own. */

@@ -6,7 +6,7 @@ import { apiVersion } from '../contract.ts'
 import { jsonText } from '../terminal/text.ts'
 import { timestamp } from '../terminal/time.ts'
 import type { AgentSide } from './agent-side.ts'
-import { Refused } from './call.ts'
+import { JOIN_WAIT_MS, Refused } from './call.ts'
 import type { LoggedItem } from './event-log.ts'
 import type { StreamOptions } from './event-stream.ts'
 import { refuse } from './guard.ts'
@@ -59,7 +59,10 @@ export const streamSources: StreamSources = {
     // it drops its old state.
     const there = map === undefined ? ownKeys(agent, node, prefix) : mapKeys(agent, map, prefix)
     const first = asItems(there, lastId === undefined ? undefined : gapOf(agent))
-    return { log, lastId: undefined, isWanted, first }
+    const start = async (signal: AbortSignal) => {
+      if (!agent.isReady()) await agent.node.ready({ timeoutMs: JOIN_WAIT_MS, signal })
+    }
+    return { log, lastId: undefined, isWanted, first, start }
   },
 }
 

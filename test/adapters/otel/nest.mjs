@@ -18,7 +18,7 @@ const options = {
   name: NAME,
   label: 'test',
   bind: '127.0.0.1:0',
-  join: SEED,
+  join: SEED ?? [],
   tracing: openTelemetry(),
 }
 const node = await createNode(options)

@@ -7,7 +7,7 @@ module.exports = async function shop({ createNode, createServer, openTelemetry, 
     name: NAME,
     label: 'test',
     bind: '127.0.0.1:0',
-    join: SEED,
+    join: SEED ?? [],
     tracing: openTelemetry(),
   }
   const node = await createNode(options)

@@ -40,7 +40,7 @@ const common = {
   bind: '127.0.0.1:0',
   logger: { debug: nothing, info: nothing, warn, error: nothing },
 }
-const node = await createNode({ ...common, name: NAME, join: SEED, tracing: openTelemetry() })
+const node = await createNode({ ...common, name: NAME, join: SEED ?? [], tracing: openTelemetry() })
 const tenant = new AsyncLocalStorage()
 
 function warn(_, text) {
@@ -71,7 +71,7 @@ async function checkout() {
 }
 
 async function play() {
-  const plain = await createNode({ ...common, name: 'plain', join: SEED })
+  const plain = await createNode({ ...common, name: 'plain', join: SEED ?? [] })
   plain.onRequest('headers', ({ headers }) => headers)
   await node.ready({ atLeast: 3 })
   const limit = expressStore(node, 'api')

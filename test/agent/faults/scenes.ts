@@ -243,9 +243,10 @@ export const SCENES: Readonly<Record<Fault, Scene>> = {
   },
   clock: {
     finding: /in the future: .* on n3/,
-    async begin({ cluster, n1, n2 }) {
-      // From three members on, they correct a wrong clock.
-      await cluster.complete(n2.leave())
+    async begin({ cluster, n1, n2, n3 }) {
+      // With the times of two others, also of a former one, a member corrects its clock.
+      await cluster.complete(Promise.all([n2.leave(), n3.leave()]))
+      await cluster.add('n3')
       cluster.skewClock('n3', -180_000)
       return {
         step: (at) => n1.state.map('carts').set('ann', at),

@@ -26,7 +26,12 @@ export async function startOurs(options: NodeOptions & { readonly name: string }
   }
   const silent = (): void => {}
   const logger = { trace: silent, debug: silent, info: silent, warn: complain, error: complain }
-  const node = await createNode({ logger, plaintext: options.keyring === undefined, ...options })
+  const node = await createNode({
+    logger,
+    plaintext: options.keyring === undefined,
+    waitUntilReady: false,
+    ...options,
+  })
   open.add(node)
   const ours: Ours = { node, events: [], messages: [], complaints }
   const kinds = ['member-suspect', 'member-failed', 'member-leave', 'member-join', 'user'] as const

@@ -17,7 +17,13 @@ export interface Deed {
 const [, , seeds, bind = '', ...addresses] = process.argv
 const join = seeds === 'function' ? async () => addresses : addresses
 const keyring = [new Uint8Array(32).fill(7)]
-const node = await createNode({ name: `at-${bind.replace(':', '-')}`, bind, join, keyring })
+const node = await createNode({
+  name: `at-${bind.replace(':', '-')}`,
+  bind,
+  join,
+  keyring,
+  waitUntilReady: false,
+})
 
 function print(kind: Deed['kind'], id: number, isEnd = false): void {
   const deed: Deed = { kind, id, isEnd, atMs: Number(process.hrtime.bigint()) / 1e6 }
