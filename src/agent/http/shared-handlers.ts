@@ -76,7 +76,7 @@ export const sharedHandlers: Handlers<SharedRouteId> = {
     const map = mapOf(agent, param)
     checkUnchanged(map, key, replaces)
     // A key that is missing here is deleted too, since its write may not have arrived yet.
-    const [wasHere, written] = [map.has(key), await map.delete(key, options)]
+    const [wasHere, written] = [map.keys(key).includes(key), await map.delete(key, options)]
     if (!wasHere) throw noSuchKey(key)
     return writtenJson(param, key, written)
   },

@@ -206,7 +206,7 @@ export const errorTable = {
   HEARSAY_NOT_READY: {
     cause: 'You read a shared value or an owner before the node had joined and had the values.',
     retry: 'Safe.',
-    next: 'Await `node.ready()` first, or leave out `waitUntilReady: false`.',
+    next: 'Await `node.ready()` first, or leave out `waitUntilReady: false`. For an agent, `hearsay doctor` says why it is not ready.',
   },
   HEARSAY_NO_SUCH_MEMBER: {
     cause: 'This node knows no member with that name.',

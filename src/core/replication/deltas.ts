@@ -153,6 +153,6 @@ function isOurs(
 function logShortage(parts: LocalParts, name: string, what: Shortage): void {
   drop(parts, 'state_full')
   const text =
-    'no room for new state of a member: this node reads its old values; delete keys to make room'
+    'no room for new state of a member: reads of shared values may fail; delete keys to make room'
   log(parts, 'warn', 'state-full', text, { member: name, limit: what })
 }

@@ -54,6 +54,7 @@ export function readsOf(parts: StateFacts<Uses>): StateReads {
     sweep: () => agreementViewOf(parts),
     slots: (place) => slotViews(parts, place),
     isFetching: () => parts.state.pulls.size > 0,
+    lacksRoom: () => store.lacksValues(parts.now),
     stats: () => statsOf(parts),
   }
 }

@@ -51,6 +51,8 @@ export class Store extends FeedIndex {
   readonly #expiries = new Timers<{ feed: string; key: string; version: number }>()
   /** Until then, this node may lack a delta that had no room. */
   #shortUntilMs = Number.NEGATIVE_INFINITY
+  /** The feeds of shared values that had no room, by key. */
+  readonly #lacking = new Map<string, { readonly upTo: number; readonly untilMs: number }>()
   /** Feeds that this node does not hold, and does not want to receive for a while. */
   readonly #unwanted = new Map<string, { readonly hash: FeedHash; readonly untilMs: number }>()
   #keys = 0
@@ -122,6 +124,7 @@ export class Store extends FeedIndex {
     if (what !== undefined) {
       this.refuse(feedKeyOf(delta), nowMs)
       this.#shortUntilMs = nowMs + REFUSED_MS
+      if (delta.channel !== OWN_CHANNEL) this.#noteLack(delta, nowMs)
       return { kind: 'full', what }
     }
     const feed = held?.generation === delta.generation ? held : this.open(delta, nowMs)
@@ -137,6 +140,26 @@ export class Store extends FeedIndex {
   /** Whether a delta had no room during the last minute. */
   isShort(nowMs: number): boolean {
     return nowMs < this.#shortUntilMs
+  }
+
+  /** Members offer a feed again after its refusal has ended, so a lack that lasts is noted anew in time. */
+  #noteLack(delta: Delta, nowMs: number): void {
+    // Frees the rows that have ended.
+    this.lacksValues(nowMs)
+    const key = feedKeyOf(delta)
+    const upTo = Math.max(delta.upTo, this.#lacking.get(key)?.upTo ?? 0)
+    if (this.#lacking.size < UNWANTED_MAX || this.#lacking.has(key))
+      this.#lacking.set(key, { upTo, untilMs: nowMs + 2 * REFUSED_MS })
+  }
+
+  /** Whether shared values had no room, and have not arrived since. */
+  lacksValues(nowMs: number): boolean {
+    if (this.#lacking.size === 0) return false
+    for (const [key, { upTo, untilMs }] of this.#lacking) {
+      if (nowMs < untilMs && (this.find(key)?.replica.base ?? 0) < upTo) return true
+      this.#lacking.delete(key)
+    }
+    return false
   }
 
   /** Whether there is no room for a delta. */

@@ -34,7 +34,7 @@ export interface NodeStateParts
     CompareParts,
     KeyedWritesParts,
     WatchersParts,
-    Omit<StateReadyParts, 'isFetching' | 'rawMap' | 'whyEnded'> {
+    Omit<StateReadyParts, 'isFetching' | 'lacksRoom' | 'rawMap' | 'whyEnded'> {
   readonly clock: Clock
   readonly effects: EffectCalls
   readonly selfName: string
@@ -66,6 +66,7 @@ export class StateOfNode implements Part {
     this.catchingUp = new CatchingUp({
       ...parts,
       isFetching: () => parts.reads.isFetching?.() === true,
+      lacksRoom: () => parts.reads.lacksRoom?.() === true,
       rawMap: (name) => this.#shared.map(name, { codec: codecs.bytes() }),
       whyEnded: () => this.#whyEnded,
     })

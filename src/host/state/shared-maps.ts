@@ -120,7 +120,7 @@ export function sharedMap<In, T>(parts: MapParts<In, T>, map: string): SharedMap
     },
     keys(prefix = '') {
       checkText('prefix', prefix)
-      return space.keys(prefix)
+      return space.heldKeys(prefix)
     },
     entries(prefix = '') {
       checkText('prefix', prefix)
@@ -251,7 +251,7 @@ export function sharedCustom<T>(parts: CustomParts<T>, map: string): SharedCusto
     async merge(key, value, options = {}) {
       checkKey(key)
       const bytes = codec.encode(value)
-      check(bytes, space.find(key)?.value.value)
+      check(bytes, space.held(key)?.value.value)
       return await space.put(key, { lattice: 'custom', kind: 'merge', value: bytes }, options)
     },
     get(key) {

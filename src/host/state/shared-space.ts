@@ -39,6 +39,8 @@ export interface SharedParts {
   readonly reads: Pick<StateReads, 'slot' | 'valueView' | 'map' | 'keys'>
   /** Throws while this node lacks the values. A watch needs no such check, since it gets them as changes. */
   readonly checkRead: (name: string) => void
+  /** The same, but passes if values are missing for lack of room. */
+  readonly checkReady: (name: string) => void
   readonly watchers: Watchers<KeyChange>
   /** Gives a write to the core; rejects if it fails. */
   readonly write: (write: SharedWrite) => Promise<Written>
@@ -101,10 +103,11 @@ export class SharedSpace<K extends SlotValue['kind']> {
   /** A key and its value; undefined if there is none. */
   find(key: string): { readonly item: SharedItem; readonly value: ValueOf<K> } | undefined {
     this.#parts.checkRead(this.name)
-    return this.#find(key)
+    return this.held(key)
   }
 
-  #find(key: string) {
+  /** The same from whatever this node holds. */
+  held(key: string) {
     const { lattice, map } = this.#space
     return this.#valued(this.#parts.reads.slot(lattice, map, key))
   }
@@ -112,6 +115,12 @@ export class SharedSpace<K extends SlotValue['kind']> {
   /** Keys that begin with `prefix`, sorted. */
   keys(prefix: string): readonly string[] {
     this.#parts.checkRead(this.name)
+    return this.#keys(prefix)
+  }
+
+  /** The same also while the store is full, so that the application can delete some. */
+  heldKeys(prefix: string): readonly string[] {
+    this.#parts.checkReady(this.name)
     return this.#keys(prefix)
   }
 
@@ -160,7 +169,7 @@ export class SharedSpace<K extends SlotValue['kind']> {
 
   #read<C>(view: View<K, C>, { kind, key }: KeyChange, isInitial: boolean): C | undefined {
     if (kind !== 'set') return view.gone(key, kind)
-    const found = this.#find(key)
+    const found = this.held(key)
     if (found !== undefined) return view.set(key, found.value, found.item)
     // The key may have changed again by now; then that change follows. Values that the application
     // merges are never deleted, so a missing one could not be merged here.

@@ -42,6 +42,11 @@ export interface SharedStateParts
   readonly isDevelopment: boolean
 }
 
+/** The core gives this map a room of its own (core/state/room.ts). Presence reads it in the background, where no caller could handle an error. */
+export const PRESENCE_MAP = 'hearsay.presence'
+const LACKS_ROOM =
+  'this node had no room for writes of other members, so its values may be old; delete keys to make room, for which keys() and delete() of a map still work'
+
 export class SharedState implements SharedValues {
   readonly #parts: SharedStateParts
   readonly watchers: Watchers<KeyChange>
@@ -62,7 +67,19 @@ export class SharedState implements SharedValues {
     const { gate, reads } = parts
     this.keyed = new KeyedWrites(parts)
     const { update, write } = this.keyed
-    this.#shared = { checkRead: gate.checkRead, reads, watchers: this.watchers, update, write }
+    const checkRead = (name: string) => {
+      gate.checkRead(name)
+      if (reads.lacksRoom?.() && name !== PRESENCE_MAP)
+        throw new HearsayError('HEARSAY_NO_ROOM', `${name}: ${LACKS_ROOM}`)
+    }
+    this.#shared = {
+      checkRead,
+      checkReady: gate.checkRead,
+      reads,
+      watchers: this.watchers,
+      update,
+      write,
+    }
   }
 
   readonly map: SharedValues['map'] = <In, T>(name: string, options: MapOptions<In, T> = {}) => {

@@ -23,6 +23,7 @@ import { Search, STEP_MS, Vouching, type VouchingParts } from './vouching.ts'
 export interface StateReadyParts extends VouchingParts {
   /** Does not wait for the join. */
   readonly syncNow: StateAsker['sync']
+  readonly lacksRoom: () => boolean
   readonly selfName: string
   readonly aloneAfterMs?: number | undefined
   /** Resolves once this node has joined, or is alone by design. */
@@ -62,6 +63,8 @@ export class CatchingUp {
 
   /** Why the values have not arrived; undefined unless this node searches for them. */
   get lateText(): string | undefined {
+    if (this.#search && this.#parts.lacksRoom())
+      return 'the shared values exceed the room of a member; delete keys'
     return this.#search && `no member could vouch for the shared values${this.#search.silentText}`
   }
 

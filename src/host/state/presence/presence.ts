@@ -19,16 +19,15 @@ import type { Hub } from '../../messaging/events/hub.ts'
 import type { JoinGate } from '../../messaging/messages/join-gate.ts'
 import type { Faults } from '../../reports/faults/faults.ts'
 import type { StateOfNode } from '../node-state.ts'
+import { PRESENCE_MAP } from '../shared.ts'
 import { encodeLine } from './line.ts'
 import { OwnPages, type Page, textOf } from './own-pages.ts'
 import { PageWriter } from './page-writer.ts'
 import { RoomListeners } from './room-listeners.ts'
 import { Roster } from './roster.ts'
 
-/** The core gives this map a room of its own (core/state/room.ts). */
 /** A page that is no text counts as empty. It must not end the watch. */
 const PAGE_CODEC = { encode: codecs.text().encode, decode: payloadText }
-const MAP = 'hearsay.presence'
 
 interface PresenceParts {
   readonly clock: Clock
@@ -67,7 +66,7 @@ class Rooms {
     const { clock, logger, hub, bindContext } = parts
     const onError = (error: unknown) => hub.countError(error, 'presence')
     this.#parts = parts
-    this.#map = parts.state.state.map(MAP, { codec: PAGE_CODEC })
+    this.#map = parts.state.state.map(PRESENCE_MAP, { codec: PAGE_CODEC })
     this.#pages = new OwnPages(clock.seed().toString(36))
     this.#writer = new PageWriter({ clock, logger, map: this.#map })
     this.#listeners = new RoomListeners(new Listeners({ clock, onError, bindContext }))
@@ -181,7 +180,7 @@ class Rooms {
   }
 
   #warnOfInvalid(member: string): void {
-    const text = `presence ignores invalid values in the map ${MAP}; use another map for your own keys`
+    const text = `presence ignores invalid values in the map ${PRESENCE_MAP}; use another map for your own keys`
     warnOnce(this.#parts.logger, { member }, text)
   }
 }
