@@ -5,7 +5,6 @@ import { availableParallelism } from 'node:os'
 import { fileURLToPath } from 'node:url'
 import { defaultExclude, defineConfig } from 'vitest/config'
 import type { ProjectConfig } from 'vitest/node'
-import './scripts/own-state.mjs'
 import { IS_OLDEST } from './test/adapters/support/project.ts'
 import { bindImports } from './test/bind-imports.ts'
 import { LONG } from './test/long.ts'
@@ -78,7 +77,7 @@ const onSource: Record<string, ProjectConfig> = {
 export default defineConfig(({ mode }) => ({
   plugins: [bindImports],
   test: {
-    setupFiles: 'test/property-seed.ts',
+    setupFiles: ['test/property-seed.ts', 'test/own-state.ts'],
     // By default Vitest keeps one processor for itself, and hardly uses it.
     maxWorkers: availableParallelism(),
     // Simulations make many short-lived objects; a larger young generation collects them less often.

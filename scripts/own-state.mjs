@@ -1,7 +1,11 @@
-// Moves the user's state folder into `build`, for this process and its children. So tests, checks and
-// benchmarks leave no key and no entry of an agent in the real home.
+// Moves the user's state folder into a new one under `build`, for this process and its children. So checks and
+// benchmarks leave nothing in the real home, and find no values of an earlier run.
 
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 
-const folder = fileURLToPath(new URL('../build/user-state', import.meta.url))
+const parent = fileURLToPath(new URL('../build/user-state/', import.meta.url))
+mkdirSync(parent, { recursive: true })
+const folder = mkdtempSync(parent)
 process.env[process.platform === 'win32' ? 'LOCALAPPDATA' : 'XDG_STATE_HOME'] = folder
+process.on('exit', () => rmSync(folder, { recursive: true, force: true, maxRetries: 5 }))

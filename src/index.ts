@@ -43,6 +43,7 @@ export type * from './host/api/once-api.ts'
 export type * from './host/api/ownership-api.ts'
 export type * from './host/api/presence-api.ts'
 export type * from './host/api/state-api.ts'
+export type { StateStore } from './host/api/store-api.ts'
 export type * from './host/api/tracing-api.ts'
 export type {
   CoverageReport,

@@ -4,6 +4,7 @@
 import { activityRows } from './activity/rows.ts'
 import { eventKinds, statuses } from './choices.ts'
 import { type CommandRow, type FlagRow, groupOf, withLoadedFlags } from './command.ts'
+import { dataRows } from './data/rows.ts'
 import { keysRows } from './keys/rows.ts'
 import { kvRows } from './kv/rows.ts'
 import { simRows } from './sim/rows.ts'
@@ -55,7 +56,7 @@ export const commandRows: readonly CommandRow[] = [
       { flags: '--check-config', help: 'check all options, print them, and exit' },
       {
         flags: '--check-backup <file>',
-        help: 'count the values in a copy of hearsay.state, and exit; exit code 1 if it is damaged, or of another --name or --label',
+        help: 'count the values in a file of hearsay data backup, and exit; exit code 1 if it is damaged or cut, or of another --name or --label',
       },
       { flags: '--key <base64>', help: 'refused, since all users could read it', hidden: true },
       {
@@ -200,6 +201,7 @@ export const commandRows: readonly CommandRow[] = [
   },
   ...simRows,
   ...keysRows,
+  ...dataRows,
   {
     name: 'keygen',
     summary: 'print a new encryption key',

@@ -1,10 +1,10 @@
 // Builds the parts of a node in five layers. Each layer receives those before it, and nothing else:
 //
-//   base        the clock, the log, the driver of the core, the disk, and the events of the application
+//   base        the clock, the log, the driver of the core, and the events of the application
 //   joining     the search for seeds, and what waits for it
 //   network     tunnels, and the links on them
 //   messaging   messages, events, and the checks of a join that need them
-//   sharing     shared state, locks, jobs and presence
+//   sharing     shared state and its storage, locks, jobs and presence
 //
 // Invariant: a part refers only to parts that exist when it is built. If it has news for a later part,
 // that part listens to it. Nothing runs before `runtime.ts` starts the driver.
@@ -39,9 +39,11 @@ import type { NodeParts } from './node-parts.ts'
 import { Faults } from './reports/faults/faults.ts'
 import { guardedLogger } from './reports/log/logging.ts'
 import { StateOfNode } from './state/node-state.ts'
-import { persistenceOf } from './state/persistence.ts'
 import { presenceOf } from './state/presence/presence.ts'
 import { StateCommands } from './state/state-commands.ts'
+import { storageOf } from './state/storage/node-storage.ts'
+import type { Storage } from './state/storage/storage.ts'
+import { StoredRows } from './state/storage/stored-rows.ts'
 
 /**
  * Alarms may come late by this part of the shortest interval, and at most by `GRID_MS_MAX`. A
@@ -59,7 +61,7 @@ export function assemble(given: NodeParts) {
 }
 
 function addBase(given: NodeParts) {
-  const { bindContext, config, machine, opened, record, transport } = given
+  const { bindContext, config, machine, record, transport } = given
   const selfName = config.name
   /** Reports an internal error, which ends the node. */
   const failed = new Emitter<[error: unknown]>()
@@ -73,14 +75,13 @@ function addBase(given: NodeParts) {
     clock,
     feed: (id, command) => driver.feed({ kind: 'command', id, command }),
   })
-  const persistence = persistenceOf({ opened, clock, logger, tell: commands.tell })
   const memberLog = new MemberLog({ clock, logger, selfName })
   const isLogged = given.logsMembers ?? given.logger !== undefined
   const unixMs = () => clock.now() + driver.wallOffsetMs
   const hub = new Hub({ clock, logger, faults, limits, unixMs, memberLog, isLogged, bindContext })
   const effects = new EffectCalls({ clock, logger, faults })
   const services = { clock, logger, faults, limits, failed, effects }
-  return { ...given, ...services, selfName, driver, commands, persistence, memberLog, hub }
+  return { ...given, ...services, selfName, driver, commands, memberLog, hub }
 }
 
 function addJoining(parts: ReturnType<typeof addBase>) {
@@ -103,6 +104,7 @@ function addJoining(parts: ReturnType<typeof addBase>) {
     alive,
     living: () => machine.size,
     hasSeeds: seeds.length > 0,
+    awaitsStorage: parts.state?.store !== undefined || (parts.opened?.damaged?.length ?? 0) > 0,
     seedsText: () => joining.lateText,
   })
   joining.roundEnded.on((result) => readiness.roundEnded(result))
@@ -131,7 +133,7 @@ function addNetwork(parts: ReturnType<typeof addJoining>) {
 
 function addMessaging(parts: ReturnType<typeof addNetwork>) {
   const { clock, commands, config, driver, hub, joining, limits, links, logger, machine } = parts
-  const { bindContext, faults, gate, persistence, readiness, selfName, tunnels } = parts
+  const { bindContext, faults, gate, readiness, selfName, tunnels } = parts
   const steady = { now: () => clock.now(), wallOffset: () => driver.wallOffsetMs }
   const isBesideSerf = config.application === 'serf'
   const messenger = new Messenger({
@@ -140,7 +142,6 @@ function addMessaging(parts: ReturnType<typeof addNetwork>) {
     hasTree: !isBesideSerf && !config.strict,
     members: () => machine.memberViews(),
     memberView: (name) => machine.memberView(name),
-    disk: () => persistence.report(),
     announceOffers: (offers) => commands.tell({ kind: 'set-offers', offers }),
     onRaw: (payload, member) =>
       hub.emitMessage(payload, machine.memberView(member)?.address.toString() ?? '', member),
@@ -179,8 +180,14 @@ function addMessaging(parts: ReturnType<typeof addNetwork>) {
 
 function addSharing(parts: ReturnType<typeof addMessaging>) {
   const { joining, links, messenger, readiness } = parts
+  const rows = new StoredRows(parts.clock)
+  const { request, onRequest } = messenger
+  const { storage, memberSeen } = storageOf({ ...parts, rows, request, onRequest })
+  messenger.activity.disk = () => storage.report()
   const coordination = new Coordination({
     ...parts,
+    rows,
+    stored: () => storage.settled(),
     joined: (waiting) => readiness.wait({ isJoinEnough: true, ...waiting }, 'joining the cluster'),
     ready: (waiting) => readiness.wait(waiting, 'joining the cluster'),
     mayBeSought: () => joining.mayBeSought,
@@ -190,21 +197,22 @@ function addSharing(parts: ReturnType<typeof addMessaging>) {
   })
   links.lost.on((name) => coordination.connectionLost(name))
   messenger.sessionLost.on((name) => coordination.sessionLost(name))
-  const state = stateOf(parts, coordination)
+  const state = stateOf(parts, coordination, storage)
   const presence = presenceOf({ ...parts, state })
-  return { ...parts, state, coordination, presence }
+  return { ...parts, state, storage, storageMemberSeen: memberSeen, coordination, presence }
 }
 
 function stateOf(
   parts: ReturnType<typeof addMessaging>,
   { leases, locks }: Coordination,
+  storage: Storage,
 ): StateOfNode {
   const { aloneAfterMs, clock, commands, driver, faults, joining, logger, machine } = parts
-  const { gate, limits, messenger, persistence, reader, readiness, selfName } = parts
+  const { gate, limits, messenger, reader, readiness, selfName } = parts
   const peerNames = () => reader.peerNames()
-  const settled = () => persistence.settled()
   return new StateOfNode({
-    ...new StateCommands({ ...parts, settled, peerNames }),
+    ...new StateCommands({ ...parts, storage, peerNames }),
+    mayVouch: () => storage.isComplete,
     ...{
       aloneAfterMs,
       clock,
@@ -262,6 +270,7 @@ function inOrder(parts: ReturnType<typeof addSharing>): readonly Part[] {
     coordination.openRuns,
     parts.hub,
     parts.state,
+    { memberChanged: ({ member }) => parts.storageMemberSeen(member) },
     parts.memberLog,
     new PathLog(parts, links.paths),
   ]

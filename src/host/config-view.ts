@@ -23,7 +23,7 @@ export function plainConfig(
     join: [...seeds],
     ...(aloneAfterMs !== undefined && { aloneAfterMs }),
     ...(splitBrain && { splitBrain }),
-    ...(state && { dataDir: state.dataDir }),
+    ...(state?.dataDir !== undefined && { dataDir: state.dataDir }),
     tags: Object.fromEntries(config.tags),
     ...Object.fromEntries(names.map((name) => [name, config[name]])),
   })

@@ -24,6 +24,7 @@ import type { Coordination } from './coordination/coordination.ts'
 import type { LeaveLimits } from './coordination/leases/caller/held-leases.ts'
 import type { Broadcasting } from './messaging/events/broadcasting.ts'
 import type { Messenger } from './messaging/messenger.ts'
+import type { Storage } from './state/storage/storage.ts'
 
 /** Default of `leaveTimeoutMs`. */
 export const LEAVE_TIMEOUT_MS = 5_000
@@ -56,6 +57,7 @@ export interface LeavingParts {
   readonly coordination: Coordination
   readonly broadcasting: Broadcasting
   readonly machine: Reads
+  readonly storage: Pick<Storage, 'handOver'>
   /** Drains all parts, and counts the work that they have left. */
   readonly drain: () => Unfinished
   /** Returns a test of whether the packets that were sent by TCP have arrived. */
@@ -207,7 +209,8 @@ function isIdle(leaving: Leaving, ignored?: Partial<Unfinished>): boolean {
   const messages = Math.max(0, work.messages - needless.messages)
   const requests = Math.max(0, work.requests - needless.requests)
   const handlers = work.handlers + listeners.working
-  return isNone({ ...work, handlers, messages, requests, ...ignored }) && coordination.isHandedOver
+  const isDone = isNone({ ...work, handlers, messages, requests, ...ignored })
+  return isDone && coordination.isHandedOver && leaving.storage.handOver?.() !== false
 }
 
 function isNone(unfinished: Unfinished): boolean {

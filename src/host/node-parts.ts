@@ -11,7 +11,9 @@ import type { Remains } from './coordination/leases/trustees/lifeline.ts'
 import type { ReadKey } from './members/keys/keys.ts'
 import type { ResolveSeeds } from './members/resolver.ts'
 import type { NodeLimits } from './network/links/limits.ts'
-import type { OpenedDisk } from './state/disk.ts'
+import type { OpenedDisk } from './state/storage/disk.ts'
+import type { Unstored } from './state/storage/no-storage.ts'
+import type { StatePlan } from './state/storage/state-options.ts'
 
 /** The address that a node advertises. It may change while the node runs. */
 export interface ToldAddress {
@@ -58,10 +60,11 @@ export interface NodeParts {
   readonly signal?: AbortSignal | undefined
   readonly tracing?: Tracing | false | undefined
   readonly bindContext?: BindContext | undefined
-  /** The option that names its data folder. */
-  readonly state?: { readonly dataDir: string } | undefined
-  /** The disk for its state, if it has one. */
+  readonly state?: StatePlan | undefined
+  /** The folder for its state, if it has one. */
   readonly opened?: OpenedDisk | undefined
+  /** Present if a real node has neither a folder nor a store. */
+  readonly unstored?: Unstored | undefined
   /** Checks the application's merge functions with the values that they meet. */
   readonly isDevelopment?: boolean | undefined
   /** Receives every input with its time, for replay. */

@@ -16,6 +16,7 @@ export function passNotice(to: Assembly, notice: Notice): void {
       break
     case 'marks':
       to.messenger.memberChanged({ change: 'update', member: notice.member })
+      to.storageMemberSeen(notice.member)
       return to.coordination.marksChanged(notice.member)
     case 'obstacle':
       return to.readiness.obstacleChanged(notice.obstacle)
@@ -31,6 +32,7 @@ export function passNotice(to: Assembly, notice: Notice): void {
     case 'events-missed':
       return to.hub.emit({ kind: 'gap', atMs: to.reader.unixMs(), missed: notice.missed })
     case 'keys':
+      to.storage.keysChanged?.(notice.keys)
       return to.hub.emitKeys(notice.keys)
     case 'message':
       return to.hub.emitMessage(notice.payload, notice.from.toString(), notice.member)

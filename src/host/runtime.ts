@@ -8,7 +8,7 @@ import type { Assembly } from './assembly.ts'
 import { ENDED, onAbort } from './base/async/on-abort.ts'
 import { OpenListeners } from './base/async/open-listeners.ts'
 import { Deadlines } from './base/deadline.ts'
-import { isError } from './base/thrown.ts'
+import { codeOf, isError, messageOf } from './base/thrown.ts'
 import { type LeavingParts, leaveCluster } from './leaving.ts'
 import { passNotice, repeatJoins } from './notices.ts'
 
@@ -21,6 +21,8 @@ export class Runtime {
   #ignoreSignal: (() => void) | undefined
   #leaving: Promise<Unfinished | undefined> | undefined
   #closing: Promise<void> | undefined
+  /** Why the last member could not store its last changes. */
+  #unstored: Error | undefined
 
   constructor(parts: Assembly) {
     this.#parts = parts
@@ -32,19 +34,22 @@ export class Runtime {
 
   start(): void {
     const parts = this.#parts
-    const { commands, driver, faults, gate, links, persistence, runId, signal, tunnels } = parts
+    const { commands, driver, faults, gate, links, storage, runId, signal, tunnels } = parts
     driver.start({
       transport: tunnels,
       backlog: tunnels.backlog,
       onNotice: (notice) => passNotice(parts, notice),
       onTick: (nowMs) => faults.tick(nowMs),
-      keep: (records) => persistence.keep(records),
+      keep: (records) => storage.keep(records),
       take: (input) => links.take(input),
     })
-    persistence.begin()
+    storage.begin()
     commands.tell({ kind: 'start', runId })
-    if (parts.readiness.hasValues) gate.open()
-    else void this.#openGateWhenCaughtUp()
+    storage.started()
+    if (parts.readiness.hasValues) {
+      void storage.complete()
+      gate.open()
+    } else void this.#openGateWhenCaughtUp()
     // Only the end of the node rejects this.
     if (parts.waitUntilReady && parts.seeds.length > 0) repeatJoins(parts).catch(() => {})
     parts.joining.run()
@@ -54,25 +59,30 @@ export class Runtime {
   }
 
   async #openGateWhenCaughtUp(): Promise<void> {
-    const { gate, readiness, state } = this.#parts
-    readiness.expectValues(() => state.catchingUp.lateText)
+    const { gate, logger, readiness, state, storage } = this.#parts
+    readiness.expectValues(() => state.catchingUp.lateText ?? storage.lateText)
     try {
       await state.catchingUp.atStart()
+      await storage.complete()
       if (this.#closing !== undefined) return
       gate.open()
       readiness.valuesArrived()
     } catch (error) {
-      if (this.#closing === undefined) this.#fail(error)
+      if (this.#closing !== undefined) return
+      if (codeOf(error) !== 'HEARSAY_DATA_DIR') return this.#fail(error)
+      if (!this.#parts.waitUntilReady)
+        logger.error({}, `this node has stopped: ${messageOf(error)}`)
+      void this.#end(error as Error)
     }
   }
 
   counters(): Readonly<Record<string, number>> {
-    const { inOrder, machine, messenger, persistence } = this.#parts
+    const { inOrder, machine, messenger, storage } = this.#parts
     const { membership, user } = machine.queued()
     return {
       ...machine.counters(),
       ...Object.assign({}, ...inOrder.map((part) => part.counters?.())),
-      ...persistence.counters(),
+      ...storage.counters(),
       invalid_messages_total: messenger.warnings.invalidCount,
       health_score: machine.health,
       members_alive: machine.size,
@@ -112,6 +122,7 @@ export class Runtime {
     const unfinished =
       this.#closing === undefined ? await leaveCluster(parts, timeoutMs) : undefined
     await this.close()
+    if (this.#unstored !== undefined) throw this.#unstored
     return unfinished
   }
 
@@ -131,7 +142,7 @@ export class Runtime {
   }
 
   async #shutdown(error: Error | undefined): Promise<void> {
-    const { clock, inOrder, persistence, told, tunnels } = this.#parts
+    const { clock, inOrder, storage, told, tunnels } = this.#parts
     this.#ignoreSignal?.()
     this.#ended.abort(ENDED)
     told?.stop()
@@ -141,7 +152,7 @@ export class Runtime {
         ? new HearsayError('HEARSAY_CLOSED', 'this node has been closed', { cause: error })
         : new HearsayError('HEARSAY_LEFT', 'this node has left the cluster')
     for (const part of inOrder) part.close?.(why)
-    await persistence.close()
+    this.#unstored = await storage.close()
     await tunnels.shutdown()
     Deadlines.release(clock)
     this.#resolveClosed(error)

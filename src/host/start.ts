@@ -4,7 +4,7 @@ import { HearsayError } from '../core/index.ts'
 import type { Node, NodeOptions } from './api/node-api.ts'
 import { isTimeout } from './base/async/waiting.ts'
 import { throwIfAborted } from './base/signals.ts'
-import { messageOf } from './base/thrown.ts'
+import { codeOf, messageOf } from './base/thrown.ts'
 
 /** Outlasts a DNS cache of 30 s that lists only ended instances, and the pause until the next try. */
 const START_MS = 90_000
@@ -20,7 +20,8 @@ export async function awaitStart(
   } catch (error) {
     await node.leave({ timeoutMs: LEAVE_MS }).catch(() => node.close())
     throwIfAborted(signal)
-    if (!isTimeout(error)) throw error
+    const { cause } = error as Error
+    if (!isTimeout(error)) throw codeOf(cause) === 'HEARSAY_DATA_DIR' ? cause : error
     const text = messageOf(error).replace(/^ready: not/, 'createNode: not ready')
     throw new HearsayError('HEARSAY_TIMEOUT', text)
   }

@@ -70,7 +70,7 @@ async function checkAdvertise({ advertise, bind }: Plan): Promise<unknown> {
 }
 
 async function checkState({ state, name, core }: Plan) {
-  if (state === undefined || name === undefined) return undefined
+  if (state.dataDir === undefined || name === undefined) return undefined
   const owner = { label: core.label ?? '', name }
   return await orError(checkDataFolder({ folder: state.dataDir, owner }))
 }

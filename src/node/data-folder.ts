@@ -1,26 +1,37 @@
-// The folder in which a node stores its state. Creates it, locks it for this process, reads
+// The folder that the option `dataDir` gives a node. Creates it, locks it for this process, reads
 // what earlier generations have left, and stores the next generation before other members can
-// receive its data. The core parses the file (`core/disk/recovery.ts`). A file that cannot be the
-// node's own is refused and left unchanged. A damaged one is copied aside before it is replaced.
+// receive its data. A file that cannot be the node's own is refused and left unchanged. So is a damaged
+// one, unless other members have its values (`host/state/storage/folder-storage.ts`).
 
 import { constants, existsSync } from 'node:fs'
-import { access, lstat, readFile, realpath, rm, statfs } from 'node:fs/promises'
+import { access, realpath, rm, statfs } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import {
   type DiskOwner,
   type Durability,
   FileContents,
   HearsayError,
-  type Recovery,
+  type Kept,
   recover,
 } from '../core/index.ts'
-import { codeOf, messageOf } from '../host/base/thrown.ts'
-import type { Logger, OpenedDisk } from '../host/index.ts'
+import { messageOf } from '../host/base/thrown.ts'
+import type { Disk, Logger, OpenedDisk } from '../host/index.ts'
 import type { DiskDamage } from '../host/reports/activity/sources.ts'
-import { damageText } from '../host/state/disk.ts'
+import { endsWithContainer } from './container.ts'
 import { DiskFile, syncFolder, writeWhole } from './disk-file.ts'
 import { isFolderTaken, lockFolder, type Unlock } from './folder-lock.ts'
 import { makeFolders, nearestFolder } from './folders.ts'
+import {
+  damagedFile,
+  damageOf,
+  dataError,
+  ownerText,
+  type ReadState,
+  readState,
+  readWhole,
+  refusalText,
+  STATE_FILE,
+} from './state-file.ts'
 
 export interface DataFolderOptions {
   readonly folder: string
@@ -31,6 +42,8 @@ export interface DataFolderOptions {
   readonly logger?: Logger | undefined
 }
 
+type OwnDisk = OpenedDisk & { readonly book: FileContents; readonly kept: Kept }
+
 /** The result of a check of a state file. */
 export interface StateFile extends DiskDamage {
   readonly path: string
@@ -39,23 +52,22 @@ export interface StateFile extends DiskDamage {
   readonly values: number
   /** False if the lost bytes are only a torn end. */
   readonly isDamaged: boolean
+  /** It is a copy of a file in use, so a cut would look like an earlier state. Files before format 3 cannot show that. */
+  readonly mayBeCut: boolean
 }
 
-const FILE = 'hearsay.state'
 /** The log of a state file grows to at least this size before it is compacted. */
 const LOG_BYTES_MIN = 4 * 1_048_576
-/** More than the largest store with its log, so a larger file is not one of hearsay. */
-const FILE_BYTES_MAX = 1024 * 1_048_576
 
 /**
  * Opens a folder and begins a generation in it. Rejects with `HEARSAY_DATA_DIR`, whose reason is
  * `in-use`, `foreign`, `newer`, `damaged` or `unusable`.
  */
-export async function openDataFolder(options: DataFolderOptions): Promise<OpenedDisk> {
+export async function openDataFolder(options: DataFolderOptions): Promise<OwnDisk> {
   const folder = await makeFolder(options.folder)
   const unlock = await lock(folder, options.logger)
   try {
-    return await beginRun(join(folder, FILE), unlock, options)
+    return await beginRun(join(folder, STATE_FILE), unlock, options)
   } catch (error) {
     await unlock()
     throw error instanceof HearsayError ? error : unusable(folder, error)
@@ -63,7 +75,7 @@ export async function openDataFolder(options: DataFolderOptions): Promise<Opened
 }
 
 /**
- * Rejects as `openDataFolder` would now, as far as that is possible without any change. Resolves
+ * Rejects as the start of a single member would now, as far as that is possible without any change. Resolves
  * with the summary of the state file, if there is one.
  */
 export async function checkDataFolder({
@@ -75,7 +87,8 @@ export async function checkDataFolder({
     if (!existsSync(folder)) return undefined
     const real = await realpath(folder)
     if (await isFolderTaken(real)) throw inUse(real)
-    const found = await readState(join(real, FILE), owner)
+    const found = await readState(join(real, STATE_FILE), owner)
+    if (found?.isDamaged) throw damagedFile(found).error
     return found && summaryOf(found)
   } catch (error) {
     throw error instanceof HearsayError ? error : unusable(folder, error)
@@ -107,9 +120,16 @@ export async function summarizeBackup(
   return summaryOf({ path, bytes, ...found })
 }
 
-function summaryOf({ path, bytes, book, lostBytes, isDamaged }: ReadState): StateFile {
-  const values = book.countValues()
-  return { path, owner: book.owner, values, fileBytes: bytes.length, lostBytes, isDamaged }
+function summaryOf(read: ReadState): StateFile {
+  const { path, book, isDamaged, mayBeCut } = read
+  return {
+    path,
+    owner: book.owner,
+    values: book.countValues(),
+    ...damageOf(read),
+    isDamaged,
+    mayBeCut,
+  }
 }
 
 async function makeFolder(folder: string): Promise<string> {
@@ -151,48 +171,57 @@ async function beginRun(
   path: string,
   unlock: Unlock,
   { owner, durability, wallMs, logger }: DataFolderOptions,
-): Promise<OpenedDisk> {
+): Promise<OwnDisk> {
   const found = await readState(path, owner)
-  const contents = found?.book ?? new FileContents(owner, { generation: 0, ceilingMs: 0 })
-  const kept = contents.beginRun(wallMs)
-  const bytes = contents.file(wallMs)
-  const disk = new DiskFile(path, unlock)
-  const replace = () => disk.run({ kind: 'replace', bytes })
-  const damage = found?.isDamaged
-    ? { lostBytes: found.lostBytes, fileBytes: found.bytes.length }
-    : undefined
-  const outcome = found?.isDamaged ? await keepDamaged(found, replace) : await replace()
-  if (found !== undefined && found.lostBytes > 0) {
-    const { records, lostBytes } = found
-    const text = damage
-      ? `${UNREADABLE}. It is damaged: ${damageText(damage)}; ${outcome}`
-      : UNREADABLE
-    logger?.warn({ path, records, lostBytes }, text)
-  }
+  const file = new DiskFile(path, unlock)
+  const isDamaged = found?.isDamaged === true && durability !== 'none'
+  // Of a damaged file, only the numbers count that this node must not use again.
+  const book = found?.isDamaged === false ? found.book : new FileContents(owner, found?.book ?? NEW)
+  const isTransient = endsWithContainer(dirname(path))
+  const opened = { path, durability, isTransient, book, kept: book.beginRun(wallMs) }
   if (durability === 'fsync' && !(await syncFolder(dirname(path)))) {
     const text = 'this file system cannot sync a folder: a power failure can lose the newest writes'
     logger?.warn({ path }, text)
   }
-  return { disk, path, durability, kept, book: contents, fileBytes: bytes.length, damage }
+  if (isDamaged)
+    return { ...opened, disk: keepingDamaged(file, found, logger), damaged: [damagedFile(found)] }
+  const rows = found?.rows.at(wallMs) ?? []
+  const bytes = book.file(wallMs, rows)
+  await file.run({ kind: 'replace', bytes })
+  if (found !== undefined && found.lostBytes > 0) {
+    const { records, lostBytes } = found
+    logger?.warn({ path, records, lostBytes }, UNREADABLE)
+  }
+  return { ...opened, disk: file, fileBytes: bytes.length, found: [{ copies: [], rows }] }
 }
 
+const NEW = { generation: 0, ceilingMs: 0 }
 const UNREADABLE =
   'the end of the state file cannot be read; the node continues with the records before it'
 
-/** Copies a damaged file over the last such copy, and then replaces it. Returns a text for the log. */
-async function keepDamaged({ path, bytes }: ReadState, replace: () => Promise<void>) {
+/** Before its first job, this disk copies the damaged file over the last such copy. */
+function keepingDamaged(
+  file: DiskFile,
+  { path, bytes }: ReadState,
+  logger: Logger | undefined,
+): Disk {
   const copy = `${path}.damaged`
-  try {
-    await expectRoom(path, bytes.length)
-    await writeWhole(copy, bytes)
-    await replace()
-    return `it is kept as ${copy}; if no other member has the values, restore a backup`
-  } catch (error) {
-    // The copy must not keep the node from starting, for example on a disk that is nearly full.
-    await rm(copy, { force: true }).catch(() => {})
-    await replace()
-    return `it could not be kept: ${messageOf(error)}`
+  const keep = async () => {
+    disk.prepare = undefined
+    try {
+      await expectRoom(path, bytes.length)
+      await writeWhole(copy, bytes)
+    } catch (error) {
+      // The copy must not keep the node from storing, for example on a disk that is nearly full.
+      await rm(copy, { force: true }).catch(() => {})
+      logger?.warn(
+        { path, reason: messageOf(error) },
+        'no copy of the damaged state file could be kept',
+      )
+    }
   }
+  const disk: Disk = { prepare: keep, run: (job) => file.run(job), close: () => file.close() }
+  return disk
 }
 
 /** Throws if a copy may take the space that the log and the next compaction need. */
@@ -203,59 +232,8 @@ async function expectRoom(path: string, fileBytes: number): Promise<void> {
     throw new Error(`the disk has only ${freeBytes} free bytes`)
 }
 
-type ReadState = Exclude<Recovery, Refused> & { readonly path: string; readonly bytes: Uint8Array }
-
-/** Undefined if there is no such file. */
-async function readState(path: string, owner: DiskOwner): Promise<ReadState | undefined> {
-  const bytes = await readWhole(path).catch((error: unknown) => {
-    if (codeOf(error) !== 'ENOENT') throw error
-  })
-  if (bytes === undefined) return undefined
-  const found = recover(bytes, owner)
-  if (found.kind === 'sound') return { path, bytes, ...found }
-  const [move, quote] = process.platform === 'win32' ? ['move', '"'] : ['mv', "'"]
-  const aside = `to start without it: ${move} ${quote}${path}${quote} ${quote}${path}.old${quote}`
-  const other = found.kind === 'foreign' ? ', or another folder' : ''
-  throw dataError(found.kind, `${refusalText(path, found, owner)}${other}; ${aside}`)
-}
-
-async function readWhole(path: string): Promise<Uint8Array> {
-  const found = await lstat(path)
-  // A link may lead to a foreign file, a pipe would block, and a device has no end.
-  if (!found.isFile()) throw new Error(`${path} is not a regular file`)
-  const { size } = found
-  if (size > FILE_BYTES_MAX)
-    throw new Error(`the file has ${size} bytes, more than a state file can have`)
-  return await readFile(path)
-}
-
-// ---- refusals ---------------------------------------------------------------------------
-
-type Refused = Exclude<Recovery, { readonly kind: 'sound' }>
-
-function refusalText(path: string, found: Refused, owner: DiskOwner): string {
-  switch (found.kind) {
-    case 'foreign':
-      return `${path} belongs to ${ownerText(found.found)}, but this is ${ownerText(owner)}; use that name and label`
-    case 'newer':
-      return `${path} has format ${found.format}, written by a later release; use that release`
-    case 'damaged':
-      return `the header of ${path} is damaged`
-  }
-}
-
-/** Names the member and the cluster to which a file belongs. */
-export function ownerText({ name, label }: DiskOwner): string {
-  const shown = label === '' ? 'without a label' : JSON.stringify(label)
-  return `${JSON.stringify(name)} of the cluster ${shown}`
-}
-
 function unusable(folder: string, cause: unknown): HearsayError {
   const reason = messageOf(cause)
   const text = `${folder} cannot be used for the state of this node: ${reason}; give a folder that is writable`
   return dataError('unusable', text, cause)
-}
-
-function dataError(reason: string, text: string, cause?: unknown): HearsayError {
-  return new HearsayError('HEARSAY_DATA_DIR', text, { reason, cause })
 }

@@ -27,26 +27,28 @@ export async function lockFolder(
   folder: string,
   onWatch?: (watchMs: number) => void,
 ): Promise<Unlock | undefined> {
-  if (process.platform === 'win32') return await take(pipeOf(folder), 'pipe')
-  const short = await shortPath(folder)
-  const { unlock, hasSockets } = await takeSocket(folder, short)
-  if (unlock === undefined) {
-    await short.close()
-    return undefined
-  }
-  const releaseBoth = async () => {
+  const unlock = await lockHere(folder)
+  if (unlock === undefined || process.platform === 'win32') return unlock
+  if (await isOwnedElsewhere(folder, { always: !unlock.hasSockets, onWatch })) {
     await unlock()
-    await short.close()
-  }
-  if (await isOwnedElsewhere(folder, { always: !hasSockets, onWatch })) {
-    await releaseBoth()
     return undefined
   }
   const withdraw = await enterOwner(folder)
   return async () => {
     await withdraw()
-    await releaseBoth()
+    await unlock()
   }
+}
+
+/** Locks a folder among the processes of this machine. */
+export async function lockHere(
+  folder: string,
+): Promise<(Unlock & { hasSockets?: boolean }) | undefined> {
+  if (process.platform === 'win32') return await take(pipeOf(folder), 'pipe')
+  const short = await shortPath(folder)
+  const { unlock, hasSockets } = await takeSocket(folder, short)
+  if (unlock === undefined) return void (await short.close())
+  return Object.assign(() => unlock().then(short.close), { hasSockets })
 }
 
 async function takeSocket(folder: string, short: ShortPath) {
@@ -60,11 +62,18 @@ async function takeSocket(folder: string, short: ShortPath) {
 
 /** Tells whether a process has locked the folder, given by its real path. */
 export async function isFolderTaken(folder: string): Promise<boolean> {
+  return (
+    (await isLockedHere(folder)) ||
+    (process.platform !== 'win32' && (await isOwnedElsewhere(folder)))
+  )
+}
+
+export async function isLockedHere(folder: string): Promise<boolean> {
   if (process.platform === 'win32') return await isHeld(pipeOf(folder))
   const short = await shortPath(folder)
   try {
     const held = await Promise.all([join(short.path, FILE), elsewhereOf(folder)].map(isHeld))
-    return held.includes(true) || (await isOwnedElsewhere(folder))
+    return held.includes(true)
   } finally {
     await short.close()
   }

@@ -46,3 +46,12 @@ function makeOne(path: string): void {
     if (!isThere(path)) throw error
   }
 }
+
+/** A file may be missing or hidden, as under `node --permission`. */
+export function attempt<T>(read: () => T): T | undefined {
+  try {
+    return read()
+  } catch {
+    return undefined
+  }
+}

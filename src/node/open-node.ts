@@ -25,18 +25,19 @@ import {
   type Node,
   type NodeOptions,
   type NodeParts,
-  type OpenedDisk,
   realClock,
   startNode,
 } from '../host/index.ts'
 import { findAddress } from './address-watch.ts'
 import { NodeCipher, nonceSource } from './cipher.ts'
 import { openDataFolder } from './data-folder.ts'
+import { openDefaultFolder } from './default-folder.ts'
 import { defaultName, withOwnIdentity } from './default-name.ts'
 import { nodeBudget } from './heap.ts'
 import { readKeyText } from './key-text.ts'
 import { readOptions } from './options.ts'
 import type { Plan } from './plan.ts'
+import { projectOf } from './project.ts'
 import { seedRefusal, withProtection } from './protected-mode.ts'
 import { seedResolver } from './resolve.ts'
 import { Tcp } from './tcp.ts'
@@ -78,9 +79,9 @@ export async function openNode(
   const logger = loggerOf(plan.logger, () => self.name)
   const opening: Opening = { plan, self, logger, clock, makeMachine, extras }
   // Before the sockets: the new generation must be stored before other members can see it.
-  const opened = await openedFolder(opening)
-  const node = await openOn(opened, opening).catch(async (error) => {
-    await opened?.disk.close()
+  const place = await openPlace(opening)
+  const node = await openOn(place, opening).catch(async (error) => {
+    await place.opened?.disk.close()
     throw error
   })
   if (plan.waitUntilReady) await awaitStart(node, plan)
@@ -97,19 +98,24 @@ interface Opening {
   readonly extras: OpenExtras
 }
 
-async function openedFolder({ plan, logger, clock }: Opening): Promise<OpenedDisk | undefined> {
-  const { state, name } = plan
-  if (state === undefined || name === undefined) return undefined
-  return await openDataFolder({
-    folder: state.dataDir,
-    owner: { label: plan.core.label ?? '', name },
-    durability: state.durability,
-    wallMs: clock.now() + clock.wallOffset(),
-    logger,
+type Place = Pick<NodeParts, 'opened' | 'unstored'>
+
+async function openPlace({ plan, logger, clock }: Opening): Promise<Place> {
+  const { core, hasAutomaticKey, name = '' } = plan
+  const { dataDir, durability, store } = plan.state
+  const { label = '', keyring = [] } = core
+  const shared = { durability, wallMs: clock.now() + clock.wallOffset(), logger }
+  if (store !== undefined) return {}
+  if (dataDir !== undefined)
+    return { opened: await openDataFolder({ folder: dataDir, owner: { label, name }, ...shared }) }
+  if (durability === 'none') return { unstored: {} }
+  return await openDefaultFolder({
+    project: projectOf(label, hasAutomaticKey ? [] : keyring),
+    ...shared,
   })
 }
 
-async function openOn(opened: OpenedDisk | undefined, opening: Opening): Promise<Node> {
+async function openOn(place: Place, opening: Opening): Promise<Node> {
   const { plan, logger, clock, makeMachine, extras } = opening
   const dialTimeoutMs = makeConfig({ ...plan.core, name: 'x', advertise: NOWHERE }).tcpTimeoutMs
   const { bind } = plan
@@ -159,7 +165,7 @@ async function openOn(opened: OpenedDisk | undefined, opening: Opening): Promise
       portAdvice: portAdvice(plan, bound),
       bindContext,
       limits: { budget },
-      opened,
+      ...place,
     }
     // Changes of members are normal events, so they are no warnings on standard error.
     const logsMembers = isObject(plan.logger)

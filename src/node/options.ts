@@ -5,7 +5,6 @@
 import { PORT_MAX } from '../core/base/limits.ts'
 import {
   type CoreOptions,
-  type Durability,
   HearsayError,
   ipv4,
   LIST_ITEMS_MAX,
@@ -27,9 +26,10 @@ import {
 } from '../host/index.ts'
 import { LEAVE_TIMEOUT_MS } from '../host/leaving.ts'
 import { tracingProblems } from '../host/reports/activity/tracing.ts'
+import { readStateOptions } from '../host/state/storage/state-options.ts'
 import { type Endpoint, parseEndpoint, parseNetwork } from './address-text.ts'
 import { type KeyReading, readKeyText, withoutKeys } from './key-text.ts'
-import type { PartialEndpoint, Plan, StatePlan } from './plan.ts'
+import type { PartialEndpoint, Plan } from './plan.ts'
 import { protectionProblems } from './protected-mode.ts'
 import { seedProblem } from './resolve.ts'
 import { FUNCTION_SEED } from './seed-function.ts'
@@ -63,7 +63,7 @@ export function readOptions(options: NodeOptions): Plan {
     logger: loggerOptionOf(options.logger, report),
     leaveTimeoutMs: waitOf('leaveTimeoutMs', options.leaveTimeoutMs, report) ?? LEAVE_TIMEOUT_MS,
     signal: signalOf(options.signal, report),
-    state: stateOf(options, report),
+    state: readStateOptions(options, report),
     tracing: options.tracing,
     splitBrain: options.splitBrain,
     hasAutomaticKey: !isPlaintext(options, report) && options.keyring === undefined,
@@ -198,28 +198,6 @@ function signalOf(value: unknown, report: Report): AbortSignal | undefined {
   if (value === undefined || isSignal(value)) return value
   report('signal: an AbortSignal expected')
   return undefined
-}
-
-const DURABILITIES: readonly Durability[] = ['none', 'async', 'fsync']
-
-function stateOf({ state, name }: NodeOptions, report: Report): StatePlan | undefined {
-  if (state === undefined) return undefined
-  if (!isObject(state)) {
-    report(`state: an object with dataDir expected, got ${show(state)}`)
-    return undefined
-  }
-  const { dataDir, durability = 'async', ...rest } = state
-  for (const key of Object.keys(rest)) report(`state.${key}: unknown option`)
-  const known = DURABILITIES.find((one) => one === durability)
-  if (known === undefined) {
-    report(`state.durability: one of ${DURABILITIES.join(', ')} expected, got ${show(durability)}`)
-  }
-  if (known === 'none' && !('dataDir' in state)) return undefined
-  const isPath = typeof dataDir === 'string' && dataDir !== '' && !dataDir.includes('\0')
-  if (!isPath) report(`state.dataDir: the path of a folder expected, got ${show(dataDir)}`)
-  // The state belongs to one member, but a default name depends on which port is free.
-  if (name === undefined) report('name: needed with state.dataDir, which belongs to one member')
-  return isPath && known !== undefined ? { dataDir, durability: known } : undefined
 }
 
 function labelOf(value: unknown, report: Report): string | undefined {

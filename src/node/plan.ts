@@ -1,7 +1,8 @@
 // The checked options of a node, as options.ts returns them.
 
-import type { CoreOptions, Durability } from '../core/index.ts'
+import type { CoreOptions } from '../core/index.ts'
 import type { FindSeeds, LoggerOption, NodeOptions } from '../host/index.ts'
+import type { StatePlan } from '../host/state/storage/state-options.ts'
 
 /** The checked options; addresses are not resolved yet. */
 export interface Plan {
@@ -16,18 +17,12 @@ export interface Plan {
   readonly logger: LoggerOption | undefined
   readonly leaveTimeoutMs: number
   readonly signal: AbortSignal | undefined
-  readonly state: StatePlan | undefined
+  readonly state: StatePlan
   readonly tracing?: NodeOptions['tracing']
   /** The node has neither `keyring` nor `plaintext`, so protected-mode.ts applies. */
   readonly hasAutomaticKey: boolean
   /** All options of the core except name and address. */
   readonly core: Omit<CoreOptions, 'name' | 'advertise'>
-}
-
-/** Where and how a node stores its state. */
-export interface StatePlan {
-  readonly dataDir: string
-  readonly durability: Durability
 }
 
 export interface PartialEndpoint {

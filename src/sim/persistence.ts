@@ -1,6 +1,6 @@
 // Keeps a member's state on its virtual disk: reads the file at the start, writes records in
 // groups, and reports when they are as durable as configured. It also tells the core when a new
-// generation is on disk. The production counterpart is `host/state/persistence.ts`.
+// generation is on disk. The production counterpart is `host/state/storage/persistence.ts`.
 
 import {
   type Command,

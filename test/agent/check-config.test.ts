@@ -27,7 +27,6 @@ test.each([
   ['an address that nobody can dial', ['--advertise', '0.0.0.0', '--plaintext'], 2, 'advertise'],
   ['HTTP beyond this machine', ['--http', '0.0.0.0:7980'], 2, 'TLS proxy'],
   ['a folder for state without a name', ['--data-dir', 'x'], 2, '--name'],
-  ['durability without a folder', ['--durability', 'fsync'], 2, '--data-dir'],
   ['tags beyond their limit', ['--tag', `a=${'x'.repeat(600)}`], 2, '--tag'],
   ['a label beyond its limit', ['--label', 'x'.repeat(300)], 2, '--label'],
   ['an address of another machine', ['--bind', '192.0.2.1', '--plaintext'], 1, '192.0.2.1'],

@@ -71,9 +71,9 @@ test('shared values reach the other agent, and the metrics count them', async ()
     expect((await ann.ask('kv incr hits 2')).out).toBe('2\n')
     expect((await bob.ask('kv set role api --own')).exit).toBe(0)
     const metrics = await ann.metrics()
-    // There is no disk here, so no gauge of one; counters are there before they count.
+    // Counters are there before they count.
     const shown = [...metrics.matchAll(/^# TYPE hearsay_(\w+)/gm)].map(([, name]) => name)
-    const described = [...metricWords.keys()].filter((name) => name !== 'disk_failing')
+    const described = [...metricWords.keys()]
     expect([...new Set(shown)].sort()).toEqual(described.sort())
     expect(metrics).toMatch(/^hearsay_state_rumors_sent_total [1-9]/m)
     for (const one of [ann, bob]) expect(await one.stop()).toBe(0)

@@ -79,7 +79,7 @@ test('--dev binds to loopback and joins other agents there, unless other options
   })
 })
 
-test('state is stored if a folder is given, and durability needs one', () => {
+test('a folder and the durability become the option state', () => {
   const given = (...flags: readonly (readonly [string, string])[]) =>
     nodeOptionsOf(
       readSettings(source({ flags: new Map(flags.map(([key, text]) => [key, [text]])) })),
@@ -87,7 +87,7 @@ test('state is stored if a folder is given, and durability needs one', () => {
   expect(given()).toBeUndefined()
   expect(given(['dataDir', '/data'])).toEqual({ dataDir: '/data', durability: 'async' })
   expect(given(['dataDir', '/data'], ['durability', 'fsync'])?.durability).toBe('fsync')
-  expect(() => given(['durability', 'fsync'])).toThrow('without a data folder')
+  expect(given(['durability', 'none'])).toEqual({ durability: 'none' })
 })
 
 test('the error lists all mistakes of a file, each with the nearest valid name', () => {

@@ -100,6 +100,7 @@ test('examples have the types they claim', () => {
         'hearsay/mqemitter': source('adapters/mqemitter.ts'),
         'hearsay/next': source('adapters/next.ts'),
         'hearsay/otel': source('adapters/otel.ts'),
+        'hearsay/postgres': source('adapters/postgres.ts'),
         'hearsay/testing': source('testing/index.ts'),
       },
     },

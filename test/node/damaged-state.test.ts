@@ -1,23 +1,32 @@
-// What the checks, a start and `doctor` say about a state file that was damaged or cut.
+// What the checks, a start and `hearsay data` say about a state file that was damaged or cut.
 
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { run } from '../../src/agent/run.ts'
-import { openDataFolder } from '../../src/node/data-folder.ts'
+import type { Node, NodeOptions } from '../../src/index.ts'
 import { FakeWorld } from '../agent/support/fake-world.ts'
 import { partsOf, Terminal } from '../agent/support/terminal.ts'
+import { loggerInto } from '../host/fake-node.ts'
+import { create } from './fast-nodes.ts'
 import { CHANGES, stateFileOf } from './state-files.ts'
 
 const owner = { name: 'store', label: 'shop' }
 const OWNER_FLAGS = ['--name', 'store', '--label', 'shop']
+/** The file of a member, and its backup. */
+let live: Buffer
 let whole: Buffer
 let folder: string
 let path: string
 
 beforeAll(async () => {
-  whole = await stateFileOf(owner, 200)
+  live = await stateFileOf(owner, 200)
+  const source = mkdtempSync(join(tmpdir(), 'hearsay-backup-'))
+  writeFileSync(join(source, 'hearsay.state'), live)
+  await hearsay('data', 'backup', join(source, 'backup'), '--data-dir', source)
+  whole = readFileSync(join(source, 'backup'))
+  rmSync(source, { recursive: true })
 })
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'hearsay-damaged-'))
@@ -25,10 +34,14 @@ beforeEach(() => {
 })
 afterEach(() => rmSync(folder, { recursive: true }))
 
-async function agent(file: Buffer, ...words: string[]) {
+function agent(file: Buffer, ...words: string[]) {
   writeFileSync(path, file)
+  return hearsay('agent', ...words)
+}
+
+async function hearsay(...words: string[]) {
   const terminal = new Terminal(new FakeWorld())
-  const exit = await run(['agent', ...words], terminal.io, partsOf(new FakeWorld()))
+  const exit = await run(words, terminal.io, partsOf(new FakeWorld()))
   return { exit, out: terminal.out, err: terminal.err }
 }
 
@@ -49,10 +62,14 @@ describe('--check-backup', () => {
     expect([exit, err]).toEqual([1, expect.stringMatching(text)])
   })
 
-  test('accepts a cut copy, and prints its lower number of values', async () => {
-    const { exit, out } = await checkBackup(whole.subarray(0, whole.length / 2), '--json')
-    expect(exit).toBe(0)
-    expect(JSON.parse(out)).toMatchObject({ values: expect.closeTo(100, -1), isDamaged: false })
+  test('fails for a backup that is cut anywhere', async () => {
+    for (let end = 1; end < whole.length; end += 97)
+      expect((await checkBackup(whole.subarray(0, end))).exit).toBe(1)
+  })
+
+  test('fails for a copy of a file in use, and names the command for backups', async () => {
+    const { exit, err } = await checkBackup(live)
+    expect([exit, err]).toEqual([1, expect.stringContaining('hearsay data backup')])
   })
 
   test.each([
@@ -73,46 +90,103 @@ describe('--check-backup', () => {
   })
 })
 
-test('--check-config says how much is unreadable, and exits with 0 since a start succeeds', async () => {
+test('--check-config fails for a damaged file, and names the command that salvages it', async () => {
   const check = (file: Buffer) =>
     agent(file, '--check-config', '--data-dir', folder, ...OWNER_FLAGS)
-  const [good, bad] = [await check(whole), await check(CHANGES['an edited value'](whole))]
-  expect([good.exit, bad.exit, bad.out]).toEqual([0, 0, good.out])
+  const [good, bad] = [await check(live), await check(edited())]
+  expect([good.exit, bad.exit]).toEqual([0, 1])
   expect(good.err).toMatch(/has 200 shared values.*the options are valid\n$/s)
-  expect(bad.err).toMatch(/is damaged: \d+ of its \d+ bytes \(7\d%\) .* has 50 shared values/)
+  expect(bad.err).toMatch(/is damaged: \d+ of its \d+ bytes .*hearsay data salvage/s)
 })
 
+const edited = () => CHANGES['an edited value'](live)
+const flagsOf = (node: Node) => node.state.map('flags')
+
+function start(file: Buffer | undefined, options: NodeOptions = {}) {
+  if (file !== undefined) writeFileSync(path, file)
+  return create({ ...owner, state: { dataDir: folder }, ...options })
+}
+
 describe('a start', () => {
-  async function startFrom(file: Buffer) {
-    writeFileSync(path, file)
-    const lines: string[] = []
-    const warn = (_: object, text: string) => void lines.push(text)
-    const logger = { trace() {}, debug() {}, info() {}, error: warn, warn }
-    const opened = await openDataFolder({ folder, owner, durability: 'async', wallMs: 1, logger })
-    await opened.disk.close()
-    return { damage: opened.damage, log: lines.join('\n') }
+  /** Another member, which has all the values of this file. */
+  async function memberWith(file: Buffer) {
+    const [source, member] = [await start(file), await create({ label: owner.label })]
+    await member.join(source.address)
+    await member.state.sync({ peers: 1 })
+    await source.leave()
+    return member
   }
 
-  test('keeps the latest damaged file beside the new one', async () => {
-    // Changed line ends can hit the time or checksum in the header, which a start refuses.
-    await startFrom(CHANGES['a missing middle'](whole))
-    const latest = CHANGES['an edited value'](whole)
-    const { damage, log } = await startFrom(latest)
-    expect(damage?.fileBytes).toBe(latest.length)
-    expect(log).toMatch(/cannot be read; it is kept as .*hearsay\.state\.damaged/)
-    expect(await startFrom(readFileSync(path))).toEqual({ damage: undefined, log: '' })
-    expect(readdirSync(folder)).toEqual(['hearsay.state', 'hearsay.state.damaged'])
-    expect(readFileSync(`${path}.damaged`)).toEqual(latest)
+  test('fails alone and beside a member without the values, and changes nothing', async () => {
+    const empty = await create({ label: owner.label })
+    for (const options of [{}, { join: empty.address }])
+      await expect(start(edited(), options)).rejects.toMatchObject({
+        code: 'HEARSAY_DATA_DIR',
+        reason: 'damaged',
+      })
+    expect([readdirSync(folder), readFileSync(path)]).toEqual([['hearsay.state'], edited()])
+    expect(flagsOf(empty).size).toBe(0)
+  })
+
+  test('gets all values from a member that has them, and keeps the damaged file beside the new one', async () => {
+    const node = await start(edited(), { join: (await memberWith(live)).address })
+    await node.leave()
+    expect(readFileSync(`${path}.damaged`)).toEqual(edited())
+    expect([flagsOf(node).size, flagsOf(await start(undefined)).size]).toEqual([200, 200])
   })
 
   test('keeps no file with a torn end', async () => {
-    expect((await startFrom(whole.subarray(0, -3))).damage).toBeUndefined()
+    await (await start(live.subarray(0, -3))).close()
     expect(readdirSync(folder)).toEqual(['hearsay.state'])
   })
 
   test('succeeds if the damaged file cannot be kept, and says so', async () => {
+    const { address: join } = await memberWith(live)
+    const lines: string[] = []
     mkdirSync(`${path}.damaged`)
-    const { log } = await startFrom(CHANGES['an edited value'](whole))
-    expect(log).toContain('it could not be kept')
+    await (await start(edited(), { join, logger: loggerInto(lines) })).leave()
+    expect(lines.join()).toContain('no copy of the damaged state file could be kept')
+  })
+})
+
+describe('hearsay data', () => {
+  test('salvage keeps all but the damaged value, and the original', async () => {
+    writeFileSync(path, edited())
+    expect(await hearsay('data', 'salvage', folder)).toMatchObject({
+      exit: 0,
+      out: expect.stringContaining('199 shared values'),
+    })
+    expect(readFileSync(`${path}.damaged`)).toEqual(edited())
+    expect(flagsOf(await start(undefined)).size).toBe(199)
+  })
+
+  test('salvage needs the name and label if the header is lost, and leaves a sound file alone', async () => {
+    writeFileSync(path, live.subarray(5))
+    expect((await hearsay('data', 'salvage', folder)).err).toContain('--name')
+    expect((await hearsay('data', 'salvage', folder, ...OWNER_FLAGS)).exit).toBe(0)
+    const salvaged = readFileSync(path)
+    expect((await hearsay('data', 'salvage', folder)).out).toContain('is not damaged')
+    expect(readFileSync(path)).toEqual(salvaged)
+    expect(flagsOf(await start(undefined)).size).toBe(200)
+  })
+
+  test('backup keeps the earlier backup if the state file is damaged', async () => {
+    const backup = join(folder, 'backup')
+    writeFileSync(backup, whole)
+    writeFileSync(path, edited())
+    expect((await hearsay('data', 'backup', backup, '--data-dir', folder)).exit).toBe(1)
+    expect(readFileSync(backup)).toEqual(whole)
+  })
+
+  test('a backup restores the values and the finished keys', async () => {
+    const [node, backup] = [await start(live), join(folder, 'backup')]
+    await node.claim('webhook', { ttlMs: 60_000 })
+    await hearsay('data', 'backup', backup, '--data-dir', folder)
+    await node.close()
+    const restored = await start(readFileSync(backup))
+    expect([flagsOf(restored).size, await restored.claim('webhook', { ttlMs: 60_000 })]).toEqual([
+      200,
+      false,
+    ])
   })
 })

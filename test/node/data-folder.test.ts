@@ -39,7 +39,7 @@ function newFolder(): string {
   return folder
 }
 
-async function begin(folder: string, more: Partial<DataFolderOptions> = {}): Promise<OpenedDisk> {
+async function begin(folder: string, more: Partial<DataFolderOptions> = {}) {
   const opened = await openDataFolder({
     ...{ folder, owner: US, durability: 'fsync', wallMs: 1000 },
     ...more,

@@ -28,6 +28,7 @@ test.skipIf(!CAN_DELETE_OPEN_FILES)(
       ...common,
       join: store.address,
       logger: false,
+      state: { durability: 'none' },
     })
     await node.ready({ atLeast: 2 })
     const disks = async () =>
@@ -52,15 +53,45 @@ test('doctor on another member notes a start from a damaged file, and does not c
   const dataDir = mkdtempSync(join(tmpdir(), 'hearsay-disk-'))
   onTestFinished(() => rmSync(dataDir, { recursive: true, force: true }))
   const whole = await stateFileOf({ name: 'store', label: 'test' }, 200)
-  writeFileSync(join(dataDir, 'hearsay.state'), CHANGES['an edited value'](whole))
   const options = { label: 'test', bind: '127.0.0.1:0', logger: false } as const
-  await using store = await createNode({ name: 'store', state: { dataDir }, ...options })
-  await using node = await createNode({ name: 'app', join: store.address, ...options })
-  await node.ready({ atLeast: 2 })
+  const startFrom = (file: Buffer, more = {}) => {
+    writeFileSync(join(dataDir, 'hearsay.state'), file)
+    return createNode({ name: 'store', state: { dataDir }, ...options, ...more })
+  }
+  const first = await startFrom(whole)
+  await using node = await createNode({
+    name: 'app',
+    join: first.address,
+    state: { durability: 'none' },
+    ...options,
+  })
+  await first.leave()
+  await using _store = await startFrom(CHANGES['an edited value'](whole), { join: node.address })
   const findings = await checkAgent({ ...FACTS, node, seeds: undefined })
   expect(findings.filter(({ check }) => check === 'disk')).toMatchObject([
     { severity: 'note', message: expect.stringMatching(/of store, where \d+ .* \(7\d%\)/) },
   ])
+})
+
+test.each([
+  [
+    'warns if all are in containers',
+    [{ place: 'container', hasValues: true }, undefined],
+    'warning',
+  ],
+  ['warns if none is usable', [{ place: 'nowhere', hasValues: true }], 'warning'],
+  ['is silent without shared values', [{ place: 'container', hasValues: false }], undefined],
+  ['is content with one volume', [{ place: 'container', hasValues: true }, {}], 'ok'],
+  ['is content with a store', [{ place: 'container', hasValues: true }, { place: 'store' }], 'ok'],
+  [
+    'reports a store that is down',
+    [{ place: 'store', failure: 'store' }, { place: 'store' }],
+    'error',
+  ],
+])('of the places of state, doctor %s', (_, disks, severity) => {
+  const members = disks.map((disk, at) => ({ member: `api-${at}`, disk }))
+  const survey = { members, silent: [], notAsked: [] } as unknown as Survey
+  expect(checkDisks(survey, 'api-0').map((one) => one.severity)).toEqual(severity ? [severity] : [])
 })
 
 test('doctor names the disk of the asked member, also among many data folders', () => {

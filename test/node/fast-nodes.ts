@@ -8,6 +8,8 @@ const STEADY: NodeOptions = {
   bind: '127.0.0.1:0',
   gossipIntervalMs: 20,
   logger: false,
+  // Many tests start unrelated nodes with one label.
+  state: { durability: 'none' },
 }
 
 /** Only for tests that wait for a failure: on a busy machine, healthy members miss these limits. */

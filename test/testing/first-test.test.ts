@@ -175,11 +175,16 @@ describe('the options', () => {
   })
 
   test('name each problem, and the options that need a socket or a disk', async () => {
-    const options = { keyring: ['c2hvcnQ='], allow: ['10.0.0.0/40'], join: 'dns:shop', state: {} }
+    const options = {
+      keyring: ['c2hvcnQ='],
+      allow: ['10.0.0.0/40'],
+      join: 'dns:shop',
+      state: { dataDir: 'data' } as object,
+    }
     await expect(simCluster({ nodes: 1, options })).rejects.toMatchObject({
       problems: [
+        'state.dataDir: a virtual node has no disk; pass state: { store: virtualStore() }',
         'join: virtual nodes join each other by themselves; leave it out',
-        'state: a virtual node has no disk; leave it out',
         'keyring[0]: a key has 16, 24 or 32 bytes, not 5',
         'allow: CIDR blocks expected, got "10.0.0.0/40"',
       ],

@@ -149,8 +149,7 @@ function printConfig(
       print.talk(keysText(settings))
       if (stateFile !== undefined) print.talk(stateFileText(stateFile))
       const file = textFlag(flags, 'config')
-      const but = stateFile?.isDamaged ? ', but a start would lose a part of the state file' : ''
-      print.talk(`${file === undefined ? 'the options are' : `${visible(file)} is`} valid${but}`)
+      print.talk(`${file === undefined ? 'the options are' : `${visible(file)} is`} valid`)
     },
   })
   return exits.done

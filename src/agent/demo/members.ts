@@ -151,6 +151,7 @@ export class DemoMembers {
       '--child',
       '--dev',
       '--ui-write',
+      ...['--durability', 'none'],
       ...['--name', name, '--bind', address, '--log-level', 'warn', '--log-format', 'json'],
       ...seeds.flatMap((seed) => ['--join', seed]),
       ...(this.#profile === undefined ? [] : ['--profile', this.#profile]),

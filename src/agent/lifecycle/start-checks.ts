@@ -29,8 +29,7 @@ export function checkSettings({ settings, platform }: StartToCheck, mistakes: Mi
   mistakes.attempt(() => httpAddressOf(settings))
   mistakes.attempt(() => metricsAddressOf(settings))
   mistakes.attempt(() => givenTokenOf(settings, platform))
-  mistakes.attempt(() => nodeOptionsOf(settings))
-  const wrong = findWrongOptions(nodeOptionsOf(withoutDurability(settings)))
+  const wrong = findWrongOptions(nodeOptionsOf(settings))
   for (const problem of wrong?.problems ?? []) mistakes.add(asGiven(problem, settings))
 }
 
@@ -44,7 +43,7 @@ export async function checkMachine(start: StartToCheck, mistakes: Mistakes) {
   // An invalid address has been reported already.
   const httpAddress = new Mistakes().attempt(() => httpAddressOf(settings))
   await mistakes.attemptLater(async () => await checkHttpHost(httpAddress))
-  const { obstacles, stateFile } = await findObstacles(nodeOptionsOf(withoutDurability(settings)))
+  const { obstacles, stateFile } = await findObstacles(nodeOptionsOf(settings))
   for (const error of obstacles) {
     if (error.code !== 'HEARSAY_CONFIG') mistakes.note(startErrorOf(error))
     else for (const problem of error.problems) mistakes.add(asGiven(problem, settings))
@@ -70,12 +69,6 @@ async function checkHttpHost(httpAddress: HttpAddress | undefined): Promise<void
   if (httpAddress === undefined || (await isOfThisMachine(httpAddress.host))) return
   const message = `the HTTP API cannot listen: ${visible(httpAddress.host)} is not an address of this machine`
   throw new CommandError(exits.failed, message, httpHint('EADDRNOTAVAIL'))
-}
-
-/** Removes `durability` without a folder: this mistake is reported already, and hides others. */
-function withoutDurability(settings: Settings): Settings {
-  const others = [...settings.byKey].filter(([key]) => key !== 'durability')
-  return settings.byKey.has('dataDir') ? settings : { ...settings, byKey: new Map(others) }
 }
 
 /** Changes `name: …` of the library to `--name: …`, `HEARSAY_NAME: …` or `agent.json: name: …`. */

@@ -1,8 +1,9 @@
 // Describes a state file for `--check-config`, and judges a backup for `--check-backup`.
 
 import { HearsayError } from '../../core/index.ts'
-import { damageText } from '../../host/state/disk.ts'
-import { ownerText, type StateFile, summarizeBackup } from '../../node/data-folder.ts'
+import { damageText } from '../../host/state/storage/disk.ts'
+import { type StateFile, summarizeBackup } from '../../node/data-folder.ts'
+import { ownerText } from '../../node/state-file.ts'
 import type { CommandContext } from '../command.ts'
 import { CommandError, type Exit, exits } from '../contract.ts'
 import { type Settings, textOf } from '../settings/settings.ts'
@@ -32,6 +33,10 @@ export async function checkBackup(
     throw new CommandError(exits.failed, visible(error.message, 2000), hint, error)
   })
   if (file.isDamaged) throw new CommandError(exits.failed, stateFileText(file), COPY_AGAIN)
+  if (file.mayBeCut) {
+    const text = `${visible(path, 1000)} is a copy of a file in use, which may have been cut short`
+    throw new CommandError(exits.failed, text, 'take backups with: hearsay data backup FILE')
+  }
   const text = () => print.line(stateFileText(file))
   print.answer({ kind: 'StateFile', body: { ...file }, names: [file.owner.name], text })
   return exits.done

@@ -112,7 +112,7 @@ const identityRows: readonly OptionRow[] = [
     'dataDir',
     free,
     'Folder that keeps the state of this member across restarts; needs a name.',
-    'none',
+    'in the state folder of the user',
   ),
   row(
     'durability',

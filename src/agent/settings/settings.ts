@@ -3,7 +3,7 @@
 
 import type { Tunables } from '../../core/index.ts'
 import type { NodeOptions } from '../../host/api/node-api.ts'
-import { CommandError, type Environment, exits } from '../contract.ts'
+import type { Environment } from '../contract.ts'
 import { visible } from '../terminal/text.ts'
 import { Mistakes } from './config-errors.ts'
 import { readConfigFile } from './config-file.ts'
@@ -124,15 +124,8 @@ function stateOf(byKey: ReadonlyMap<string, Setting>): NodeOptions['state'] {
   const dataDir = textOf(byKey, 'dataDir')
   const given = textOf(byKey, 'durability')
   if (dataDir === undefined && given === undefined) return undefined
-  if (dataDir === undefined) {
-    throw new CommandError(
-      exits.usage,
-      'durability has no effect without a data folder',
-      'give --data-dir',
-    )
-  }
   const durability = given === 'none' || given === 'fsync' ? given : 'async'
-  return { dataDir, durability }
+  return { ...(dataDir !== undefined && { dataDir }), durability }
 }
 
 function tunablesOf(byKey: ReadonlyMap<string, Setting>): Partial<Tunables> {

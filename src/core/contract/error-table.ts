@@ -240,9 +240,9 @@ export const errorTable = {
     next: 'Use `tags` in place of `meta`.',
   },
   HEARSAY_DATA_DIR: {
-    cause: 'The node cannot open its data folder.',
+    cause: 'The node cannot open its data folder, or read its store.',
     retry: 'Safe: no node has started.',
-    next: 'Read the `reason`. Each process needs [its own name and folder](state/persistence.md).',
+    next: 'Read the `reason`. With `dataDir`, each process needs [its own name and folder](state/persistence.md).',
     reasons: {
       'in-use': {
         cause: 'Another node has the folder.',
@@ -253,8 +253,8 @@ export const errorTable = {
         next: 'Use that name and label, or another folder.',
       },
       damaged: {
-        cause: 'The beginning of `hearsay.state` is unreadable.',
-        next: 'Move the file away. Other members still have the shared values.',
+        cause: 'A part of `hearsay.state` is unreadable, and no other member has its values.',
+        next: 'Start such a member first, restore a backup, or [salvage the file](state/backup.md#salvage-a-damaged-file).',
       },
       newer: { cause: 'A later release wrote the file.', next: 'Run that release.' },
       unusable: {
@@ -264,10 +264,17 @@ export const errorTable = {
     },
   },
   HEARSAY_DISK_FAILED: {
-    cause: "A write with `durability: 'fsync'` did not reach the disk.",
+    cause:
+      "A write with `durability: 'fsync'`, or of a single member, did not reach the disk or the database. Or `leave()` of the last member could not store the rest.",
     retry:
       'Do not repeat it: the write is in memory and spreads, so a second `add` would count twice.',
-    next: 'Free or repair the disk. The node stores its values again by itself.',
+    next: 'Repair the disk or the database. The node stores its values again by itself.',
+    reasons: {
+      'no-storage': {
+        cause: 'No member has a usable folder or a store, so nothing was written.',
+        next: 'Choose [where to keep the values](state/persistence.md).',
+      },
+    },
   },
   HEARSAY_KEYS: {
     cause:

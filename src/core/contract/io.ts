@@ -2,7 +2,7 @@
 // commands. The core reads no clock and owns no socket; see docs/internals/architecture.md.
 
 import type { Address } from '../base/address.ts'
-import type { Kept } from '../disk/contents.ts'
+import type { Kept, KeptCopy } from '../disk/contents.ts'
 import type { KeptRecord } from '../disk/records.ts'
 import type { KeyChange } from '../state/entry.ts'
 import type {
@@ -138,9 +138,12 @@ export interface Reads {
 export type Command =
   /**
    * The state of earlier runs of this node, from the host's disk. Sent before `start` if the host
-   * keeps state; from then on `keep` effects contain the records to keep.
+   * keeps state; from then on `keep` effects contain the records to keep. Without `kept`,
+   * the disk serves processes of any name, and gets only shared feeds.
    */
-  | { readonly kind: 'restore'; readonly kept: Kept }
+  | { readonly kind: 'restore'; readonly kept?: Kept | undefined }
+  /** Merges the shared feeds of another process's state file; outcome `absorbed`. */
+  | { readonly kind: 'state-absorb'; readonly copies: readonly KeptCopy[] }
   /** The generation that a `keep` effect asked for is on disk. */
   | { readonly kind: 'life'; readonly generation: number }
   /** Starts gossiping. The first command of every node, except for `restore`. A random `runId` shows the members a quick restart. */
@@ -235,6 +238,8 @@ export type Outcome =
   | { readonly kind: 'synced'; readonly synced: number; readonly needed: number }
   | { readonly kind: 'event'; readonly event: EventId }
   | { readonly kind: 'rtt'; readonly rttMs: Millis }
+  /** Without `isWhole`, some feeds were left out, so the file is still needed. */
+  | { readonly kind: 'absorbed'; readonly isWhole: boolean }
   /** `other-key`: it has our label too. `closed`: it is busy, or no node. `silent`: it is blocked. */
   | {
       readonly kind: 'seed-checked'

@@ -2,7 +2,7 @@
 // generation. Integers are varints; texts and bytes follow their length. Times are Unix
 // milliseconds, since machine time starts anew with each process run.
 //
-//   1 head     format, label, name, generation, limit for stamps
+//   1 head     format, label, name, generation, limit for stamps, [size of the snapshot]
 //   2 entry    channel, generation, version, kind (+4: expires), key, [expiry time], [value]
 //   3 reach    channel, generation, base, GC version
 //   4 done     channel, generation
@@ -17,6 +17,10 @@
 //   10 seen       copy, base, GC version, day since which it is empty + 1, or 0
 //   11 forgotten  copy, key
 //   12 dropped    copy
+//
+// Since format 3, the head has the size of the snapshot: the records that were written together with it. And:
+//
+//   13 row        table, key, time of writing, expiry time, text
 
 import { type ByteReader, type ByteWriter, borrowWriter } from '../base/bytes.ts'
 import { readText, writeText } from '../base/sized.ts'
@@ -28,10 +32,10 @@ import type { Actor } from '../state/lattices/index.ts'
 import { LABEL_BYTES_MAX, NAME_BYTES_MAX } from '../wire/limits.ts'
 import { KEY_BYTES_MAX } from '../wire/state-limits.ts'
 import { readEntry, type StateEntry, writeEntry } from '../wire/state-parts.ts'
-import { encodeFrame, type Frame } from './frames.ts'
+import { encodeFrame, type Frame, PAYLOAD_BYTES_MAX } from './frames.ts'
 
 /** The version of the format. It rises when earlier releases cannot read the file any more. */
-export const DISK_FORMAT = 2
+export const DISK_FORMAT = 3
 
 /** The cluster and the member to which a state file belongs. */
 export interface DiskOwner {
@@ -84,14 +88,27 @@ export type KeptRecord =
   | { readonly record: 'group'; readonly count: number }
   | CopyRecord
 
-export type DiskRecord =
-  | KeptRecord
-  | (DiskOwner & {
-      readonly record: 'head'
-      readonly format: number
-      readonly generation: number
-      readonly ceilingMs: number
-    })
+/** A row of one of the host's tables, such as a finished job key. It replaces the earlier ones of its key. */
+export interface RowRecord {
+  readonly record: 'row'
+  readonly table: string
+  readonly key: string
+  /** The durations in the text count from this time. */
+  readonly atMs: number
+  readonly endsMs: number
+  readonly text: string
+}
+
+export interface HeadRecord extends DiskOwner {
+  readonly record: 'head'
+  readonly format: number
+  readonly generation: number
+  readonly ceilingMs: number
+  /** So many bytes follow in any case; 0 before format 3. */
+  readonly snapshotBytes: number
+}
+
+export type DiskRecord = KeptRecord | RowRecord | HeadRecord
 
 const TYPES = {
   head: 1,
@@ -106,6 +123,7 @@ const TYPES = {
   seen: 10,
   forgotten: 11,
   dropped: 12,
+  row: 13,
 } as const
 
 // ---- writing ----------------------------------------------------------------------------
@@ -124,7 +142,13 @@ function writePayload(writer: ByteWriter, record: DiskRecord): void {
       writeVarint(writer, record.format)
       writeText(writer, record.label)
       writeText(writer, record.name)
-      return writeVarints(writer, record.generation, record.ceilingMs)
+      writeVarints(writer, record.generation, record.ceilingMs)
+      return record.format > 2 ? writeVarint(writer, record.snapshotBytes) : undefined
+    case 'row':
+      writeText(writer, record.table)
+      writeText(writer, record.key)
+      writeVarints(writer, record.atMs, record.endsMs)
+      return writeText(writer, record.text)
     case 'entry':
       writeVarints(writer, record.channel, record.generation)
       return writeKept(writer, record)
@@ -171,13 +195,20 @@ export function isRecordType(type: number): boolean {
 }
 
 const READERS: Readonly<Record<number, (reader: ByteReader) => DiskRecord>> = {
-  [TYPES.head]: (reader) => ({
-    record: 'head',
-    format: readVarint(reader),
-    label: readText(reader, LABEL_BYTES_MAX, 0),
-    name: readText(reader, NAME_BYTES_MAX),
-    generation: readTime(reader),
-    ceilingMs: readTime(reader),
+  [TYPES.head]: (reader) => {
+    const format = readVarint(reader)
+    const [label, name] = [readText(reader, LABEL_BYTES_MAX, 0), readText(reader, NAME_BYTES_MAX)]
+    const [generation, ceilingMs] = [readTime(reader), readTime(reader)]
+    const snapshotBytes = format > 2 ? readVarint(reader) : 0
+    return { record: 'head', format, label, name, generation, ceilingMs, snapshotBytes }
+  },
+  [TYPES.row]: (reader) => ({
+    record: 'row',
+    table: readText(reader, NAME_BYTES_MAX),
+    key: readText(reader, PAYLOAD_BYTES_MAX, 0),
+    atMs: readTime(reader),
+    endsMs: readTime(reader),
+    text: readText(reader, PAYLOAD_BYTES_MAX),
   }),
   [TYPES.entry]: (reader) => {
     const id = readFeedId(reader)

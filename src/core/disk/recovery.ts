@@ -1,10 +1,11 @@
 // Reads a state file. All records count up to the first incomplete or damaged one. Of the readable
 // ones behind that, only generations and limits for stamps count, because the node must never use
-// those numbers again. A file without a valid head of this member is refused, and stays as it is.
+// those numbers again. A file without a valid head is refused, and stays as it is.
 
 import { FileContents } from './contents.ts'
 import { frameEnd, readFrame } from './frames.ts'
 import { DISK_FORMAT, type DiskOwner, type DiskRecord, decodeRecord } from './records.ts'
+import { LatestRows } from './snapshot.ts'
 import { isTornEnd } from './torn-end.ts'
 
 /** The result of reading a state file. */
@@ -12,10 +13,15 @@ export type Recovery =
   | {
       readonly kind: 'sound'
       readonly book: FileContents
+      readonly rows: LatestRows
       readonly records: number
+      /** Records follow its snapshot, so a cut would go unnoticed. */
+      readonly mayBeCut: boolean
+      /** Its size, with what is missing of its snapshot. */
+      readonly fileBytes: number
       /** Bytes behind the last valid record. After a crash there may be some. */
       readonly lostBytes: number
-      /** Those bytes are more than the torn end that a crash leaves. */
+      /** Those bytes are more than the torn end that a crash leaves, or the snapshot is incomplete. */
       readonly isDamaged: boolean
     }
   /** The head cannot be read. */
@@ -25,25 +31,31 @@ export type Recovery =
   /** It belongs to another member or cluster. */
   | { readonly kind: 'foreign'; readonly found: DiskOwner }
 
-/** Reads the state file of `owner`. Never throws. */
-export function recover(bytes: Uint8Array, owner: DiskOwner): Recovery {
+/** Reads the state file of `owner`, or of any member. Never throws. */
+export function recover(bytes: Uint8Array, owner?: DiskOwner): Recovery {
   const first = readFrame(bytes, 0)
   const head = first && decodeRecord(first.frame)
   if (first === undefined || head?.record !== 'head') return { kind: 'damaged' }
   const { format, label, name } = head
   if (format > DISK_FORMAT) return { kind: 'newer', format }
-  if (label !== owner.label || name !== owner.name)
+  if (owner !== undefined && (label !== owner.label || name !== owner.name))
     return { kind: 'foreign', found: { label, name } }
-  const contents = new FileContents(owner, head)
+  const [book, rows] = [new FileContents({ label, name }, head), new LatestRows()]
   let [at, records] = [first.end, 1]
   for (let next = readGroup(bytes, at); next !== undefined; next = readGroup(bytes, at)) {
-    for (const record of next.records) contents.apply(record)
+    for (const record of next.records) {
+      if (record.record === 'row') rows.add(record)
+      else book.apply(record)
+    }
     at = next.end
     records += next.records.length
   }
-  recoverNumbers(contents, bytes, at)
-  const isDamaged = !isTornEnd(bytes, at)
-  return { kind: 'sound', book: contents, records, lostBytes: bytes.length - at, isDamaged }
+  recoverNumbers(book, bytes, at)
+  const snapshotEnd = first.end + head.snapshotBytes
+  const isDamaged = at < snapshotEnd || !isTornEnd(bytes, at)
+  const fileBytes = Math.max(bytes.length, snapshotEnd)
+  const [lostBytes, mayBeCut] = [fileBytes - at, format > 2 && bytes.length > snapshotEnd]
+  return { kind: 'sound', book, rows, records, mayBeCut, fileBytes, lostBytes, isDamaged }
 }
 
 /** Reads a single record, or all of a group; undefined if one is incomplete or damaged. */

@@ -38,6 +38,6 @@ function hasFrameIn(bytes: Uint8Array, from: number, to: number): boolean {
   return false
 }
 
-function hasTypeAt(bytes: Uint8Array, at: number): boolean {
+export function hasTypeAt(bytes: Uint8Array, at: number): boolean {
   return isRecordType(bytes[at + FRAME_HEAD_BYTES - 1] ?? 0)
 }

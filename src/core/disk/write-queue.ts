@@ -9,9 +9,8 @@
 
 import { assert } from '../base/assert.ts'
 import { backOffMs } from '../base/back-off.ts'
-import { concatAll } from '../base/bytes.ts'
-import type { FileContents } from './contents.ts'
-import { encodeRecord, type KeptRecord } from './records.ts'
+import { concatAll, EMPTY } from '../base/bytes.ts'
+import { encodeRecord, type KeptRecord, type RowRecord } from './records.ts'
 
 /**
  * How safely state is stored. `none`: only generations and limits for stamps are stored. `async`: everything is stored,
@@ -28,13 +27,21 @@ export type DiskJob =
 
 export interface WriteQueueOptions {
   readonly durability: Durability
-  /** The present contents of the file. */
-  readonly book: FileContents
-  /** The size of the file. */
-  readonly fileBytes: number
+  readonly book: Book
+  /** The size of the file; undefined if the first job must make it. */
+  readonly fileBytes: number | undefined
+  /** Records of this time are written together. */
+  readonly groupMs?: number | undefined
+  /** The longest pause after a failure. */
+  readonly retryMsMax?: number | undefined
 }
 
-/** Records of this time are written together. */
+/** The present contents of the file. */
+export interface Book {
+  apply?(record: KeptRecord | RowRecord): void
+  file(wallMs: number): Uint8Array
+}
+
 const GROUP_MS = 10
 const GROUP_BYTES = 65_536
 /** With `async`, a power failure costs at most this much. */
@@ -44,12 +51,14 @@ const LOG_BYTES_MIN = 4 * 1_048_576
 /** Turns changes of state into writes to the file, and decides when to rewrite it. */
 export class WriteQueue {
   readonly #durability: Durability
-  readonly #contents: FileContents
+  readonly #contents: Book
+  readonly #groupMs: number
+  readonly #retryMsMax: number
   #waiting: Uint8Array[] = []
   #waitingBytes = 0
   #dueMs = Number.POSITIVE_INFINITY
   #mustSync = false
-  #mustReplace = false
+  #mustReplace: boolean
   #given = 0
   #safe = 0
   #inFlight: { readonly job: DiskJob; readonly upTo: number } | undefined
@@ -60,10 +69,14 @@ export class WriteQueue {
   #retries = 0
   #isFailing = false
 
-  constructor({ durability, book: contents, fileBytes }: WriteQueueOptions) {
+  constructor(options: WriteQueueOptions) {
+    const { durability, book: contents, fileBytes, groupMs = GROUP_MS } = options
+    this.#retryMsMax = options.retryMsMax ?? Number.POSITIVE_INFINITY
     this.#durability = durability
     this.#contents = contents
-    this.#headBytes = fileBytes
+    this.#groupMs = groupMs
+    this.#headBytes = fileBytes ?? 0
+    this.#mustReplace = fileBytes === undefined
   }
 
   /** The number of records given so far. */
@@ -74,6 +87,16 @@ export class WriteQueue {
   /** The number of records that are as safe as the durability promises. */
   get safe(): number {
     return this.#durability === 'fsync' ? this.#safe : this.#given
+  }
+
+  /** The number of records that outlast this process, or are never stored. */
+  get written(): number {
+    return this.#durability === 'none' ? this.#given : this.#safe
+  }
+
+  /** Whether the next job replaces the file. */
+  get replacesNext(): boolean {
+    return this.#isFailing || this.#hasGrown || this.#mustReplace
   }
 
   /** Whether the last job failed. */
@@ -88,23 +111,37 @@ export class WriteQueue {
   }
 
   /** Adds records to be stored. */
-  give(records: readonly KeptRecord[], nowMs: number): void {
+  give(records: readonly (KeptRecord | RowRecord)[], nowMs: number): void {
     for (const record of records) {
       // Other members may know this generation and these stamps, so no later run may use them
       // again.
       const isUrgent = record.record === 'life' || record.record === 'clock'
       this.#given++
       if (!isUrgent && this.#durability === 'none') continue
-      this.#contents.apply(record)
-      this.#write(encodeRecord(record), nowMs + (isUrgent ? 0 : GROUP_MS))
+      this.#contents.apply?.(record)
+      this.#write(record, nowMs + (isUrgent ? 0 : this.#groupMs))
       this.#mustSync ||= isUrgent
       this.#mustReplace ||= record.record === 'life'
     }
   }
 
-  #write(bytes: Uint8Array, dueMs: number): void {
+  /** Makes the waiting records due at once, since a caller waits for them. A retry keeps its pause. */
+  hurry(): void {
+    if (!this.#isFailing && this.#dueMs < Number.POSITIVE_INFINITY)
+      this.#dueMs = Number.NEGATIVE_INFINITY
+  }
+
+  /** Asks for a new file. It counts as one record, so that a caller can wait for it. */
+  replace(nowMs: number): void {
+    this.#given++
+    this.#mustReplace = true
+    if (!this.#isFailing) this.#dueMs = Math.min(this.#dueMs, nowMs + this.#groupMs)
+  }
+
+  #write(record: KeptRecord | RowRecord, dueMs: number): void {
     // After a failure the whole file is written, and it has this record already.
     if (this.#isFailing && this.#inFlight === undefined) return
+    const bytes = this.#mustReplace ? EMPTY : encodeRecord(record)
     this.#waitingBytes += bytes.length
     // Records must not pile up behind a slow disk. A new file has them all.
     this.#mustReplace ||= this.#waitingBytes > this.#logBytesMax
@@ -116,8 +153,7 @@ export class WriteQueue {
   /** The next job, if one is due. The host reports its end with `ended`. */
   take(nowMs: number, wallMs: number): DiskJob | undefined {
     if (nowMs < this.deadline) return undefined
-    const mustReplace = this.#isFailing || this.#hasGrown || this.#mustReplace
-    const job: DiskJob = mustReplace
+    const job: DiskJob = this.replacesNext
       ? { kind: 'replace', bytes: this.#contents.file(wallMs) }
       : this.#appending(nowMs)
     this.#waiting = []
@@ -145,12 +181,12 @@ export class WriteQueue {
     return { kind: 'append', bytes: concatAll(this.#waiting), sync }
   }
 
-  /** Reports the end of the job that was taken. */
+  /** Reports the end of the job that was taken. One may also fail before that. */
   ended(how: 'done' | 'failed', nowMs: number): void {
+    if (how === 'failed') return this.#fail(nowMs)
     assert(this.#inFlight !== undefined, 'a job that ends was taken')
     const { job, upTo } = this.#inFlight
     this.#inFlight = undefined
-    if (how === 'failed') return this.#fail(nowMs)
     if (job.kind === 'append') this.#logBytes += job.bytes.length
     else this.#restart(job.bytes.length)
     this.#safe = upTo
@@ -164,10 +200,11 @@ export class WriteQueue {
   }
 
   #fail(nowMs: number): void {
+    this.#inFlight = undefined
     this.#isFailing = true
     this.#waiting = []
     this.#waitingBytes = 0
     this.#syncDueMs = Number.POSITIVE_INFINITY
-    this.#dueMs = nowMs + backOffMs(this.#retries++)
+    this.#dueMs = nowMs + Math.min(backOffMs(this.#retries++), this.#retryMsMax)
   }
 }

@@ -30,6 +30,8 @@ export class DiskProgress {
   /** Whether the state of earlier runs has been restored. */
   isRestored = false
   readonly copies: DiskCopies
+  /** Whether the disk is this member's own. Any other keeps only shared feeds, for processes of any name. */
+  readonly isOwn: boolean
   #clusterSize: number
   /** The highest stamp that this node may have used, in Unix milliseconds. */
   #ceilingMs: number
@@ -37,7 +39,9 @@ export class DiskProgress {
   readonly #formerShared: KeptFeed[]
   readonly #onDiskByChannel = new Map<number, OnDisk>()
 
-  constructor({ generation, ceilingMs, company, streams, copies = [] }: Kept) {
+  constructor(kept: Kept | undefined) {
+    const { generation = 0, ceilingMs = 0, company = 0, streams = [], copies = [] } = kept ?? {}
+    this.isOwn = kept !== undefined
     this.copies = new DiskCopies(copies)
     this.generation = generation
     this.asked = generation
@@ -76,14 +80,14 @@ export class DiskProgress {
 
   /** The record of a higher limit for stamps, if the present one is nearly reached. */
   newsOfClock(at: Clocks): readonly KeptRecord[] {
-    if (!isCeilingNear(this.#ceilingMs, at)) return []
+    if (!this.isOwn || !isCeilingNear(this.#ceilingMs, at)) return []
     this.#ceilingMs = ceilingAbove(at)
     return [{ record: 'clock', ceilingMs: this.#ceilingMs }]
   }
 
   /** The record of the cluster size, if it has changed. */
   newsOfClusterSize(members: number): readonly KeptRecord[] {
-    if (members === this.#clusterSize) return []
+    if (!this.isOwn || members === this.#clusterSize) return []
     this.#clusterSize = members
     return [{ record: 'company', members }]
   }
@@ -183,7 +187,7 @@ class DiskCopies {
 }
 
 /** An entry for the disk; `offsetMs` is the wall clock minus machine time. */
-function keptEntry(entry: Entry, offsetMs: number): KeptEntry {
+export function keptEntry(entry: Entry, offsetMs: number): KeptEntry {
   const { key, version, kind, value, expiresMs } = entry
   const endsMs = Number.isFinite(expiresMs) ? Math.ceil(expiresMs + offsetMs) : undefined
   return { key, version, kind, value, endsMs }

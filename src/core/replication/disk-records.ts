@@ -8,6 +8,7 @@
 import type { Kept, KeptCopy } from '../disk/contents.ts'
 import type { KeptRecord } from '../disk/records.ts'
 import { log, wallMs } from '../kernel/port/parts.ts'
+import type { Feed } from '../state/feed-index.ts'
 import { COUNTER_MAX, DAY_MS } from '../state/lattices/clock.ts'
 import type { OwnFeed } from '../state/own-feed.ts'
 import type { Delta } from '../wire/state-parts.ts'
@@ -23,8 +24,9 @@ import { expectSync } from './tasks.ts'
 type Uses = 'held' | 'own' | 'time' | 'gc' | 'push' | 'sync' | 'stats' | 'count'
 
 /** Takes what the host has read from disk, before the start. */
-export function restore(parts: StateFacts<Uses>, kept: Kept): void {
+export function restore(parts: StateFacts<Uses>, kept: Kept | undefined): void {
   parts.state.disk = new DiskProgress(kept)
+  if (kept === undefined) return
   // The first stamp of this run must be above all stamps of earlier runs.
   parts.state.clock.observe({ ms: kept.ceilingMs, counter: COUNTER_MAX })
   parts.state.counted.raise(kept.company)
@@ -63,32 +65,36 @@ function logFutureGeneration(parts: LocalParts, generation: number): void {
 
 /** Restores a feed of shared keys as far as it is on disk. One that is left out stays there. */
 function restoreShared(parts: LocalParts<Uses>, kept: KeptCopy): void {
+  const feed = admitStored(parts, deltaFromDisk(kept))
+  if (feed === undefined) return
+  feed.emptyDay = kept.emptyDay
+  parts.state.disk?.copies.noteRestored(feed)
+}
+
+/** Applies a delta that was read from a disk. Returns its feed, unless it is left out. */
+export function admitStored(parts: LocalParts<Uses>, delta: Delta): Feed | undefined {
   const { state, config, now } = parts
-  const delta = deltaFromDisk(kept)
   const found = latestStamp(parts, delta)
   const latest = found === 'invalid' ? undefined : found
-  const isOurs = kept.name === config.name
+  const isOurs = delta.name === config.name
   // Only its writer can correct such a stamp, and until then this node could not write.
   const isEarly = !isOurs && isFutureGeneration(parts, latest?.ms ?? 0)
   const admission = isEarly ? undefined : state.store.admit(delta, now, 'restoring')
   if (admission?.kind !== 'taken') {
-    return log(parts, 'warn', 'state-left-out', isEarly ? TOO_EARLY : NO_ROOM, {
-      member: kept.name,
-    })
+    log(parts, 'warn', 'state-left-out', isEarly ? TOO_EARLY : NO_ROOM, { member: delta.name })
+    return undefined
   }
   if (latest !== undefined) state.clock.observe(latest)
   if (!isOurs) state.receivedStampMs = Math.max(state.receivedStampMs, latest?.ms ?? 0)
-  const { feed } = admission.change
-  feed.emptyDay = kept.emptyDay
   react(parts, admission.change)
-  state.disk?.copies.noteRestored(feed)
+  return admission.change.feed
 }
 
 const NO_ROOM = 'there is no room for all shared values that are on disk'
 const TOO_EARLY =
   'shared values on disk are over a day in the future, and are left out: check the clock, and restart'
 
-function deltaFromDisk({ base, gcFloor: gcVersion, entries, ...feed }: KeptCopy): Delta {
+export function deltaFromDisk({ base, gcFloor: gcVersion, entries, ...feed }: KeptCopy): Delta {
   const slots = entries.map(({ endsMs: _, ...entry }) => ({ ttlMs: undefined, ...entry }))
   return { ...feed, above: 0, upTo: base, gcVersion, whole: true, aboveGaps: [], entries: slots }
 }
@@ -113,7 +119,7 @@ export function writeFeeds(parts: LocalParts<Uses>): void {
   if (disk === undefined) return
   const records = disk.copies.takeRecords(store, shared?.feed)
   const hasCopies = records.length > 0
-  if (owned !== undefined) records.push(...disk.newsOf(owned.feed, machineOffsetMs))
+  if (owned !== undefined && disk.isOwn) records.push(...disk.newsOf(owned.feed, machineOffsetMs))
   const slots = shared === undefined ? [] : disk.newsOf(shared.feed, machineOffsetMs)
   const clocks = { wallMs: wallMs(parts), clockMs: clock.last.ms }
   if (slots.length > 0) records.push(...disk.newsOfClock(clocks), ...slots)

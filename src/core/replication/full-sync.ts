@@ -25,7 +25,7 @@ type Uses = Exclude<Group, 'ring'>
 export function startFullSync(parts: PullParts<Uses>, member: Member, then?: () => void): void {
   const [inventory, sinceMs] = [new Inventory(), parts.now]
   const finished = () => {
-    if (!merge(parts, inventory, sinceMs)) return
+    if (!mergeInventory(parts, inventory, sinceMs)) return
     parts.counters.add('state_whole_streams_taken_total', inventory.feeds.length)
     parts.state.isBehind = false
     expectSync(parts)
@@ -39,7 +39,11 @@ export function startFullSync(parts: PullParts<Uses>, member: Member, then?: () 
 }
 
 /** False, and nothing done, if something could not be taken: it may replace what would be dropped. */
-function merge(parts: LocalParts<Uses>, inventory: Inventory, sinceMs: Millis): boolean {
+export function mergeInventory(
+  parts: LocalParts<Uses>,
+  inventory: Inventory,
+  sinceMs: Millis,
+): boolean {
   const { store, slots, shared, leases } = parts.state
   const feeds = inventory.feeds.filter((feed) => !isExpiredFeed(parts, feed))
   if (!feeds.every((feed) => isHere(store.find(feed.feedKey), feed))) return false

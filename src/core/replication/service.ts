@@ -21,6 +21,7 @@ import { settleQuorums } from './quorum.ts'
 import { defineCustom, putShared } from './shared-writes.ts'
 import { continueApplying } from './slicing.ts'
 import type { StateParts } from './state-parts.ts'
+import { absorb } from './stored-copies.ts'
 import { noteJoin, wakeFeeds } from './sync-schedule.ts'
 import { expectSyncWith, hurryAwaited, noteOverload } from './tasks.ts'
 import { dropOwnKeys } from './unknown-members.ts'
@@ -31,6 +32,7 @@ export const stateService = {
       restore(parts, kept)
       done(parts, id, DONE)
     },
+    'state-absorb': absorb,
     life(parts, { generation }, id) {
       generationBegun(parts, generation)
       done(parts, id, DONE)

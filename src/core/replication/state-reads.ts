@@ -20,6 +20,7 @@ import { slotViews } from './explaining.ts'
 import { laggardsOf } from './lag.ts'
 import { heldMarks, holdsMark, marksCount, ownMarks } from './marks.ts'
 import { expiryClockMs, type StateFacts } from './state-parts.ts'
+import { copiesOf } from './stored-copies.ts'
 import { tombstonesOf } from './tombstone-gc.ts'
 
 type Uses = 'held' | 'own' | 'time' | 'skew' | 'gc' | 'push' | 'stats' | 'count' | 'pull'
@@ -49,6 +50,8 @@ export function readsOf(parts: StateFacts<Uses>): StateReads {
     marksCount: (scope) => marksCount(parts, scope),
     heldMarks: (name) => heldMarks(parts, name),
     holds: (mark) => holdsMark(parts, mark),
+    hasLastingValue: () => [...slots.rows].some((row) => isVisible(parts, row) && !isLeased(row)),
+    copies: () => copiesOf(parts),
     spaces: () => spacesOf(parts),
     laggards: () => laggardsOf(parts),
     sweep: () => agreementViewOf(parts),
@@ -58,6 +61,9 @@ export function readsOf(parts: StateFacts<Uses>): StateReads {
     stats: () => statsOf(parts),
   }
 }
+
+const isLeased = ({ joined, lattice }: SlotRow) =>
+  lattice === 'register' && joined !== undefined && isLease(joined)
 
 function itemOf(entry: Entry | undefined): StateItem | undefined {
   if (entry?.kind !== 'set') return undefined

@@ -20,6 +20,7 @@ import type { NodeOnce } from './once-api.ts'
 import type { NodeOwnership } from './ownership-api.ts'
 import type { NodePresence } from './presence-api.ts'
 import type { NodeState } from './state-api.ts'
+import type { StateStore } from './store-api.ts'
 import type { Tracing } from './tracing-api.ts'
 import type { LeaveOptions, Waiting } from './waiting-api.ts'
 
@@ -101,9 +102,8 @@ export interface NodeOptions extends Partial<Tunables> {
    */
   readonly logger?: LoggerOption | undefined
   /**
-   * `{ dataDir, durability }`: a folder that keeps this node's own keys and all shared values over restarts. Needs
-   * `name`. With `fsync` a write waits for the disk, with `async` (the default) it does not, and `none` stores no
-   * values.
+   * `{ store, dataDir, durability }`: where shared values, finished job keys and the history of jobs outlast a stop of all
+   * members. Default: a folder of this project in the user's state folder. In containers, pass a `store`.
    */
   readonly state?: StateOptions | undefined
   /** With `openTelemetry()` from `hearsay/otel`, the node makes spans for requests, messages, locks and jobs. Default false. */
@@ -116,11 +116,13 @@ export interface NodeOptions extends Partial<Tunables> {
 
 /** Where and how safely a node keeps its state. */
 export interface StateOptions {
-  /** A folder for this node alone; created if it does not exist. Only `durability: 'none'` works without one. */
+  /** A database in place of a folder: `postgresStore(pool)` from `hearsay/postgres`. */
+  readonly store?: StateStore
+  /** A folder for this node alone in place of the default one. It needs `name`, and also keeps the node's own keys. */
   readonly dataDir?: string
   /**
-   * `fsync`: a write resolves once it is on the disk. `async`, the default: it resolves at once and is on
-   * the disk within a second. `none`: only the number of the process run is kept.
+   * `fsync`: a write resolves once it is on the disk or in the database. `async`, the default: it is there within a second, and
+   * only a single member waits for that. `none`: nothing is stored.
    */
   readonly durability?: Durability | undefined
 }

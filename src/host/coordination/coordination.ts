@@ -12,6 +12,7 @@ import type { Messenger } from '../messaging/messenger.ts'
 import { type NodeLimits, tableBudget } from '../network/links/limits.ts'
 import type { Links } from '../network/links/links.ts'
 import type { Faults } from '../reports/faults/faults.ts'
+import type { StoredRows } from '../state/storage/stored-rows.ts'
 import { Attendance, processIdOf } from './council/attendance.ts'
 import { Council, type CouncilParts } from './council/council.ts'
 import { reportOf } from './council/council-report.ts'
@@ -23,6 +24,7 @@ import { Tables } from './hand-over/tables.ts'
 import { Holders } from './holder.ts'
 import type { LeaveLimits } from './leases/caller/held-leases.ts'
 import { Leases } from './leases/caller/leases.ts'
+import type { Stored } from './leases/caller/reports.ts'
 import { Claims } from './leases/protocol/claims.ts'
 import { announceReleased, readReleased } from './leases/protocol/released-runs.ts'
 import { Runs } from './leases/protocol/runs.ts'
@@ -30,6 +32,7 @@ import { Traces } from './leases/protocol/traces.ts'
 import { Lifeline, type Remains } from './leases/trustees/lifeline.ts'
 import { candidatesOf, Trustee } from './leases/trustees/trustee.ts'
 import { ClaimRecords } from './leases/voter/claim-records.ts'
+import { storeClaims } from './leases/voter/stored-claims.ts'
 import { UnreportedRuns } from './leases/voter/unreported-runs.ts'
 import { Voter } from './leases/voter/voter.ts'
 import { Locks } from './lock.ts'
@@ -55,6 +58,8 @@ export interface CoordinationParts
   readonly mayBeSought: () => boolean
   readonly messenger: Messenger
   readonly reader: Reader
+  readonly rows: StoredRows
+  readonly stored: Stored
   readonly remains?: (() => Remains) | undefined
 }
 
@@ -120,7 +125,7 @@ export class Coordination implements Part {
     this.leases = leases
     this.#parts = parts
     const isCutOff = () => leases.council.problem !== undefined
-    this.openRuns = new OpenRuns(this.tables, leases.budget, isCutOff)
+    this.openRuns = new OpenRuns(this.tables, parts.rows, leases.budget, isCutOff)
     const { histories } = this.openRuns
     activity.jobs.histories = histories.reports
     this.#trustee = new Trustee({
@@ -300,7 +305,10 @@ function makeLeases(host: TableHost, parts: CoordinationParts): Leases {
   const traces = new Traces(host.processId, () => ++claims.version)
   const unreported = new UnreportedRuns({ host, claims, traces })
   const records = new ClaimRecords({ host, claims, runs, traces, unreported })
-  const council = new Council({ ...parts, host, attendance, records, tokens })
+  const onColdStart = () => parts.rows.resumeAfterFullStop()
+  const council = new Council({ ...parts, onColdStart, host, attendance, records, tokens })
+  const onRestored = () => council.shareRestored()
+  storeClaims({ clock: host.clock, rows: parts.rows, claims, tokens, onRestored })
   const voter = new Voter({ host, claims, council, runs, tokens, traces, unreported, writes })
   return new Leases({
     ...parts,

@@ -15,6 +15,8 @@ export interface ReadinessParts {
   readonly selfName: string
   readonly clock: Clock
   readonly hasSeeds: boolean
+  /** Even a node without seeds lacks the values at first. */
+  readonly awaitsStorage?: boolean
   /** Why no other member, or not all of them, could be joined. */
   readonly seedsText: () => string
   /** Members alive now, including ourselves. */
@@ -59,7 +61,7 @@ export class Readiness implements Part {
   constructor(parts: ReadinessParts) {
     this.#parts = parts
     this.#settled = !parts.hasSeeds
-    if (!parts.hasSeeds) this.caughtUpMs = parts.clock.now()
+    if (!parts.hasSeeds && !parts.awaitsStorage) this.caughtUpMs = parts.clock.now()
     this.#check = () => this.#settle()
   }
 

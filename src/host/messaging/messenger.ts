@@ -20,7 +20,6 @@ import type { Parcel } from '../network/links/parcel.ts'
 import type { SessionEnd } from '../network/links/session.ts'
 import type { Verdict } from '../network/links/verdict.ts'
 import { Activity, REPORT_REQUEST } from '../reports/activity/activity.ts'
-import type { DiskReport } from '../reports/activity/sources.ts'
 import type { Faults } from '../reports/faults/faults.ts'
 import { Channels } from './channels/channels.ts'
 import { LargeEvents } from './large-events/large-events.ts'
@@ -51,7 +50,6 @@ export interface MessengerParts extends Omit<TopicsHost, 'largeEvents'> {
   readonly gate: JoinGate
   readonly reads: StateReads
   readonly limits: NodeLimits
-  readonly disk: () => DiskReport | undefined
   readonly members: () => readonly MemberView[]
   readonly announceOffers: (filter: string) => void
   readonly onRaw: (payload: Uint8Array, from: string) => void

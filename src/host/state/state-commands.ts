@@ -21,6 +21,7 @@ import { show } from '../base/texts.ts'
 import { codeOf } from '../base/thrown.ts'
 import type { JoinGate } from '../messaging/messages/join-gate.ts'
 import type { Faults } from '../reports/faults/faults.ts'
+import type { Storage } from './storage/storage.ts'
 
 /** A command that writes. Its quorum comes from the options. */
 export type StateWrite = Extract<Command, { kind: 'state-set' | 'state-delete' | 'state-put' }> & {
@@ -43,8 +44,7 @@ export interface StateCommandsParts {
   readonly config: Config
   readonly effects: EffectCalls
   readonly gate: JoinGate
-  /** Resolves once earlier writes are as durable on disk as this node promises. */
-  readonly settled: () => Promise<void>
+  readonly storage: Pick<Storage, 'refusal' | 'settled'>
   /** The other living members that hold state. */
   readonly peerNames: () => readonly string[]
 }
@@ -91,7 +91,9 @@ export class StateCommands implements StateAsker {
   }
 
   #put(command: StateWrite, quorum: Quorum): Promise<Outcome> {
-    const { commands, effects } = this.#parts
+    const { commands, effects, storage } = this.#parts
+    const { refusal } = storage
+    if (refusal !== undefined && isLasting(command)) return Promise.reject(refusal)
     const acks = quorum.needed === 1 ? undefined : quorum
     const outcome = commands.outcome({ acks, ...command })
     this.#isUnsent = acks !== undefined || this.#isUnsent
@@ -119,13 +121,11 @@ export class StateCommands implements StateAsker {
     return this.#fail(calls, command, unconfirmed(`${held}, and it goes on spreading; ${why}`))
   }
 
-  async #stored(calls: CallTable, written: Written): Promise<Written> {
-    try {
-      await this.#parts.settled()
-      return written
-    } finally {
-      calls.leave()
-    }
+  #stored(calls: CallTable, written: Written): Written | Promise<Written> {
+    const settled = this.#parts.storage.settled()
+    if (settled !== undefined) return settled.then(() => written).finally(() => calls.leave())
+    calls.leave()
+    return written
   }
 
   #fail(calls: CallTable, command: StateWrite, error: unknown): never {
@@ -177,6 +177,13 @@ export class StateCommands implements StateAsker {
   }
 
   readonly tell = (command: Command): void => this.#parts.commands.tell(command)
+}
+
+/** Whether a write makes a value that should outlast a full stop. */
+function isLasting(write: StateWrite): boolean {
+  if (write.kind !== 'state-put' || write.op.kind === 'delete' || write.op.kind === 'remove')
+    return false
+  return !('lease' in write.op && write.op.lease === true)
 }
 
 export function unconfirmed(text: string): HearsayError {

@@ -29,6 +29,8 @@ export interface VouchingParts extends Pick<NodeMessages, 'request' | 'onRequest
   readonly caughtUpMs: () => Millis
   /** Whether a process at this address accepts connections and does not answer. */
   readonly isBlocked: (address: Address) => Promise<boolean>
+  /** False while this node may lack values from its storage. */
+  readonly mayVouch: () => boolean
   /** Whether a large transfer of state to this node is under way. */
   readonly isFetching: () => boolean
   /** Resolves with whether this node has caught up in time: with this member, or else with all. */
@@ -71,7 +73,7 @@ export class Vouching {
   constructor(parts: VouchingParts) {
     this.#parts = parts
     parts.onRequest(REQUEST, (): Answer => {
-      if (this.#vouches()) return 'yes'
+      if (parts.mayVouch() && this.#vouches()) return 'yes'
       return parts.mayBeSought() ? 'sought' : 'no'
     })
   }

@@ -8,6 +8,7 @@ import {
   makeConfig,
   type Tunables,
 } from '../../core/index.ts'
+import type { StateOptions } from '../../host/api/node-api.ts'
 import { splitBrainProblems } from '../../host/base/arguments.ts'
 import { parseNetwork } from '../../host/base/ip-text.ts'
 import { readKeyText } from '../../host/base/key-text.ts'
@@ -24,6 +25,7 @@ import {
   tagProblem,
 } from '../../host/index.ts'
 import { tracingProblems } from '../../host/reports/activity/tracing.ts'
+import { readStateOptions } from '../../host/state/storage/state-options.ts'
 
 /** Options of one virtual node: those of `createNode` that need no sockets. */
 export interface SimNodeOptions
@@ -50,6 +52,8 @@ export interface SimNodeOptions
   readonly keyring?: readonly (string | Uint8Array)[] | undefined
   /** Networks (CIDR) to accept. Virtual machines have addresses from 10.0.0.1 on. Default: all. */
   readonly allow?: readonly string[] | undefined
+  /** With `{ store: virtualStore() }`, the state outlasts a stop of all nodes. Default: nothing is stored. */
+  readonly state?: Omit<StateOptions, 'dataDir'> | undefined
   /** The name of its machine. Nodes on one machine share an IP address, and `crash` ends them together. Default: a machine of its own. */
   readonly host?: string | undefined
   /**
@@ -201,10 +205,15 @@ function namesOf(nodes: SimClusterOptions['nodes']): readonly string[] {
 /** The configuration of one node's core. Throws `HEARSAY_CONFIG` with all problems. */
 export function configOf(name: string, advertise: Address, options: SimNodeOptions) {
   const { logger, leaveTimeoutMs, aloneAfterMs, signal, host, limits, livesOn, ...others } = options
-  const { tags, keyring, allow, tracing, splitBrain, plaintext, ...core } = others
+  const { tags, keyring, allow, tracing, splitBrain, plaintext, state, ...core } = others
   const wrongTags = Object.entries(tags ?? {}).flatMap(([key, text]) => tagProblem(key, text) ?? [])
   const problems = [...wrongTags, ...limitProblems(limits), ...[loggerProblem(logger) ?? []].flat()]
   problems.push(...tracingProblems(tracing), ...splitBrainProblems(splitBrain))
+  const { dataDir } = readStateOptions({ name, state }, (problem) => problems.push(problem))
+  if (dataDir !== undefined)
+    problems.push(
+      'state.dataDir: a virtual node has no disk; pass state: { store: virtualStore() }',
+    )
   if (host !== undefined && typeof host !== 'string') {
     problems.push(`host: a string expected, got ${show(host)}`)
   }
@@ -232,11 +241,10 @@ export function configOf(name: string, advertise: Address, options: SimNodeOptio
   return makeConfig(tags === undefined ? own : { ...own, tags: new Map(Object.entries(tags)) })
 }
 
-/** The options of `createNode` that need a socket or a disk. */
+/** The options of `createNode` that need a socket. */
 const NOT_VIRTUAL = {
   bind: 'a virtual node has no socket',
   join: 'virtual nodes join each other by themselves',
-  state: 'a virtual node has no disk',
 }
 
 function keysOf(keyring: readonly (string | Uint8Array)[], problems: string[]): Uint8Array[] {

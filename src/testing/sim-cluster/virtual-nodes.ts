@@ -99,6 +99,7 @@ export class VirtualNodes {
       waitUntilReady,
       splitBrain: own.splitBrain ?? this.#parts.plan.splitBrain,
       signal: own.signal,
+      state: own.state && { ...own.state, durability: own.state.durability ?? 'async' },
       tracing: own.tracing,
       readKey: readKeyText,
       clock: process.clock,

@@ -79,6 +79,7 @@ export class FakeState {
       faults,
       effects: new EffectCalls({ faults, clock: realClock(), logger: guardedLogger(undefined) }),
       mayBeSought: () => false,
+      mayVouch: () => true,
       caughtUpMs: () => 0,
       isBlocked: async () => false,
       gate: { checkRead: () => {} },

@@ -10,7 +10,14 @@ import { recover } from '../../../src/core/disk/recovery.ts'
 import { crc32c } from '../../../src/core/wire/crc32.ts'
 
 const US = { label: 'shop', name: 'web-1' }
-const HEAD: DiskRecord = { record: 'head', format: 1, ...US, generation: 7, ceilingMs: 5000 }
+const HEAD: DiskRecord = {
+  record: 'head',
+  snapshotBytes: 0,
+  format: 1,
+  ...US,
+  generation: 7,
+  ceilingMs: 5000,
+}
 const bytes = (text: string) => Uint8Array.from(text, (one) => one.charCodeAt(0))
 
 const entry = (key: string, version: number, value: string): KeptRecord => ({
@@ -212,8 +219,8 @@ describe('a file is refused', () => {
   })
 
   test('if it has a later format', () => {
-    const later = fileOf([{ ...HEAD, format: 3 } as DiskRecord])
-    expect(recover(later, US)).toEqual({ kind: 'newer', format: 3 })
+    const later = fileOf([{ ...HEAD, format: 4 } as DiskRecord])
+    expect(recover(later, US)).toEqual({ kind: 'newer', format: 4 })
   })
 })
 

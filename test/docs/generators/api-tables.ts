@@ -122,6 +122,10 @@ export const ENTRIES = {
     'adapters/otel.ts',
     'Spans for OpenTelemetry, by the option `tracing`. Needs `@opentelemetry/api`.',
   ],
+  'hearsay/postgres': [
+    'adapters/postgres.ts',
+    'Keeps the state of a cluster in PostgreSQL, by the option `state.store`. Needs `pg`.',
+  ],
   'hearsay/state': [
     'state/index.ts',
     'Types and codecs of shared values, for code that does not run a node.',

@@ -16,6 +16,7 @@ export async function newCopy() {
     health: await import('../../../src/agent/health.ts'),
     testing: await import('../../../src/testing/index.ts'),
     otel: await import('../../../src/adapters/otel.ts'),
+    postgres: await import('../../../src/adapters/postgres.ts'),
     next: await import('../../../src/adapters/next.ts'),
     ...(await adapters()),
   }

@@ -225,6 +225,15 @@ export const SCENES: Record<string, (stage: Stage) => Promise<void> | void> = {
     expect(sdk.tree()).toEqual(['checkout > rate limit'])
   },
 
+  async './postgres'({ one, other }) {
+    const pool = { query: vi.fn(async () => ({ rows: [], rowCount: 1 })), on: vi.fn() }
+    one.postgres.postgresStore(pool)
+    const options = { state: { store: other.postgres.postgresStore(pool) } }
+    await using cluster = await one.testing.simCluster({ nodes: 1, options })
+    await cluster.node('n1').state.map('flags').set('sale', true)
+    expect([pool.on.mock.calls.length, pool.query.mock.calls.length]).toEqual([1, 2])
+  },
+
   async './testing'({ one, other, seen }) {
     await using cluster = await other.testing.simCluster({ nodes: 1 })
     const node = seen(cluster.node('n1'))

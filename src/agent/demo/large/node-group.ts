@@ -76,7 +76,12 @@ export class NodeGroup {
   /** Starts nodes for a cluster of `size`, and does not wait for their joins. */
   async start(names: readonly string[], size: number, options: NodeOptions): Promise<void> {
     for (const name of names) {
-      const node = await this.#createNode({ ...options, name, waitUntilReady: false })
+      const node = await this.#createNode({
+        ...options,
+        name,
+        waitUntilReady: false,
+        state: { durability: 'none' },
+      })
       this.#nodeByName.set(name, node)
       node.on('user', ({ name: event, from, atMs }) => {
         this.#receiptsByEvent.get(event)?.set(name, { name, from, wallMs: atMs })

@@ -33,6 +33,8 @@ export interface CouncilParts
   readonly records: Records & { readonly keepOwnRuns: () => void }
   /** Whether a running cluster may be searching for this node. */
   readonly mayBeSought: () => boolean
+  /** This node helps to found a council, and no member knows an earlier one. */
+  readonly onColdStart: () => void
 }
 
 export class Council {
@@ -49,6 +51,7 @@ export class Council {
   #ownSeat: Seat | undefined
   #ranking: Rendezvous | undefined
   #wasOutdated = false
+  #hasRestoredClaims = false
 
   constructor(parts: CouncilParts) {
     const { aloneAfterMs = Number.POSITIVE_INFINITY, attendance, host, records } = parts
@@ -184,6 +187,13 @@ export class Council {
     })
   }
 
+  /** This node has read finished keys from its storage. The seats get them once they are known. */
+  shareRestored(): void {
+    this.#hasRestoredClaims = this.term === undefined
+    for (const { name, process } of this.term?.seats ?? [])
+      void this.#parts.envoy.push(name, process)
+  }
+
   /** A call has found no term, or no quorum. */
   doubt(): void {
     this.#reviewer.doubt()
@@ -293,6 +303,8 @@ export class Council {
     if (!this.#acceptor.promise(question.id)) return false
     // If all seats have ended, only the holders still know their leases.
     records.keepOwnRuns()
+    // The question has brought no term either.
+    if (this.term === undefined) this.#parts.onColdStart()
     this.#reviewer.promised()
     return true
   }
@@ -312,6 +324,7 @@ export class Council {
     if (this.#reviewer.state !== 'closed')
       this.#fence.follow(this.#ownSeat, term.origin !== before?.origin)
     this.#reviewer.adopted(this.#ownSeat)
+    if (this.#hasRestoredClaims) this.shareRestored()
     for (const listener of this.#listeners) listener()
   }
 

@@ -1,6 +1,7 @@
 // Fencing tokens. A caller proposes its clock in microseconds, and a seat votes only for a token above its mark for
 // the key. Two quorums share a seat, so each grant of a key has a higher token than all before. A new term inherits
-// the highest mark. Only when a quorum of the seats and the holder end together does the clock alone keep the order.
+// the highest mark. A full stop keeps it too (stored-claims.ts). Only when a quorum of the seats and the holder
+// end together, and other members stay, does the clock alone keep the order.
 
 import type { Clock } from '../../base/clock.ts'
 import { hashOf } from '../../base/rendezvous.ts'
@@ -17,6 +18,8 @@ interface Mark {
 export class Tokens {
   /** The highest token that this node has proposed, voted for or heard of. */
   highest = 0
+  /** Called with each token that this node proposes or votes for. */
+  onRise: ((token: number) => void) | undefined
   readonly #clock: Clock
   #marks = new Map<number, Mark>()
   #earlierMarks = new Map<number, Mark>()
@@ -32,6 +35,7 @@ export class Tokens {
 
   propose(): number {
     this.highest = Math.max(this.highest + 1, this.#nowUs() + this.#aheadUs)
+    this.onRise?.(this.highest)
     return this.highest
   }
 
@@ -47,6 +51,7 @@ export class Tokens {
     const before = (this.#marks.get(hash) ?? this.#earlierMarks.get(hash))?.token ?? 0
     if (token <= Math.max(before, this.#floor)) return false
     this.hear(token)
+    this.onRise?.(token)
     if (this.#marks.set(hash, { token, before }).size === MARKS_MAX) this.#retireMarks()
     return true
   }

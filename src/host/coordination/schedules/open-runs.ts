@@ -16,6 +16,7 @@ import { requiredPart } from '../../base/copies.ts'
 import { Deadline } from '../../base/deadline.ts'
 import type { Part } from '../../base/part.ts'
 import { warnOnce } from '../../base/warning-limit.ts'
+import type { StoredRows } from '../../state/storage/stored-rows.ts'
 import type { TableHost } from '../hand-over/table.ts'
 import type { Tables } from '../hand-over/tables.ts'
 import { ASK_MS } from '../hand-over/times.ts'
@@ -36,12 +37,16 @@ const PAUSE_MS_MIN = 100
 const PAUSE_MS_MAX = 60_000
 const ABANDONED =
   'a scheduled run is unfinished, and no member stays to repeat or report it; it may still end in a stopping process, so check its effects after the exit, before you run it by hand'
+const STORED =
+  'a scheduled run is unfinished, and no member stays; the next start with the same stored state repeats or reports it'
 
 export class OpenRuns implements Part {
   readonly table: ScheduleTable
   readonly histories: Histories
   readonly #host: TableHost
   readonly #budget: Budget
+  /** The next start finds the open notes. */
+  readonly #isStored: boolean
   readonly #holdParts: HoldParts
   readonly #followers = new Followers()
   readonly #holds = new Set<Hold>()
@@ -51,7 +56,7 @@ export class OpenRuns implements Part {
   #isAsking = false
 
   /** `calls` is the budget that refuses further calls of `once`. */
-  constructor(tables: Tables, calls: Budget, isCutOff: () => boolean) {
+  constructor(tables: Tables, rows: StoredRows, calls: Budget, isCutOff: () => boolean) {
     const { clock, onRequest, selfName } = tables.host
     this.#host = tables.host
     this.#budget = calls.part()
@@ -59,7 +64,8 @@ export class OpenRuns implements Part {
     const onLeave = () => {
       for (const hold of this.#holds) hold.leave()
     }
-    this.table = new ScheduleTable(tables, onLeave)
+    this.table = new ScheduleTable(tables, rows, onLeave)
+    this.#isStored = rows.isStored
     this.histories = new Histories(tables.host, this.table)
     this.#holdParts = {
       clock,
@@ -135,7 +141,12 @@ export class OpenRuns implements Part {
     for (const { job, plannedMs } of unfinished) {
       if (handOver.placement.owners(job, REPLICAS).some((name) => name !== selfName)) continue
       const plannedFor = new Date(plannedMs).toISOString()
-      warnOnce(logger, { job, plannedFor }, ABANDONED, `${job} ${plannedFor}`)
+      warnOnce(
+        logger,
+        { job, plannedFor },
+        this.#isStored ? STORED : ABANDONED,
+        `${job} ${plannedFor}`,
+      )
     }
   }
 

@@ -5,6 +5,7 @@
 // drops it here unless this member is one of them.
 
 import { warnEachMinute, warnOnce } from '../../base/warning-limit.ts'
+import type { StoredRows } from '../../state/storage/stored-rows.ts'
 import type { TableHandOver } from '../hand-over/hand-over.ts'
 import type { TableHost } from '../hand-over/table.ts'
 import type { Tables } from '../hand-over/tables.ts'
@@ -12,6 +13,7 @@ import { type JobRecord, secondRunsOf } from './job-record.ts'
 import { JobRecords, RECORDS_MAX } from './job-records.ts'
 import { readRow, writeRow } from './row-format.ts'
 import { JOBS_MAX, type Note, REPLICAS, RunNotes } from './run-notes.ts'
+import { StoredSchedules } from './stored-schedules.ts'
 
 const TABLE = 'hearsay:schedule-rows'
 /** How long a new owner waits for its rows before it answers. */
@@ -26,10 +28,17 @@ export class ScheduleTable {
   readonly records = new JobRecords()
   readonly handOver: TableHandOver
   readonly #host: TableHost
+  readonly #stored: StoredSchedules
   readonly #onEvicted: (jobs: number) => void
 
-  constructor(tables: Tables, onLeave: () => void) {
+  constructor(tables: Tables, rows: StoredRows, onLeave: () => void) {
     const { clock } = tables.host
+    this.#stored = new StoredSchedules({
+      clock,
+      rows,
+      writeNote: (note) => this.writeNote(note),
+      writeRecord: (record) => this.writeRecord(record),
+    })
     const notesOf = (job: string) => this.notes.rows.get(job, clock.now())
     const recordOf = (job: string) => this.records.get(job, clock.now())
     const noted = () => this.notes.rows.keys(clock.now())
@@ -90,6 +99,7 @@ export class ScheduleTable {
   /** Returns whether the note is news. */
   #keepNote(note: Note): boolean {
     const { isNews, evicted } = this.notes.merge(note, this.#host.clock.now())
+    this.#stored.keepNote(note)
     if (evicted > 0) this.#onEvicted(evicted)
     this.#host.roster.announceBootId()
     return isNews
@@ -97,6 +107,7 @@ export class ScheduleTable {
 
   #keepRecord(record: JobRecord): boolean {
     this.#logSecondRuns(record)
+    this.#stored.keepRecord(record)
     const { isNews, hasEvicted } = this.records.merge(record, this.#host.clock.now())
     if (hasEvicted) warnOnce(this.#host.logger, { job: record.job }, RECORDS_FULL)
     return isNews

@@ -23,7 +23,6 @@ interface ActivityParts {
   readonly clock: Clock
   readonly faults: Faults
   readonly links: LinkReads
-  readonly disk: () => DiskReport | undefined
 }
 
 const NO_MESSAGES = { published: 0, received: 0, errors: 0, invalid: 0, listenerErrors: 0 }
@@ -41,7 +40,7 @@ export class Activity {
   readonly seriesOfTimeout: (name: string) => string
   slowMembers: () => readonly SlowMember[] = () => []
   council: () => CouncilReport = () => ({ seats: [], allowsSplit: false })
-  readonly disk: ActivityParts['disk']
+  disk: () => DiskReport | undefined = () => undefined
   readonly #clock: Clock
   readonly #startMs: Millis
   readonly #links: LinkReads
@@ -50,9 +49,8 @@ export class Activity {
   #linkFailures = 0
   #handlerRefusals = 0
 
-  constructor({ clock, disk, faults, links }: ActivityParts, subscribed: () => Iterable<string>) {
+  constructor({ clock, faults, links }: ActivityParts, subscribed: () => Iterable<string>) {
     this.faults = faults
-    this.disk = disk
     this.#clock = clock
     this.#startMs = clock.now()
     this.#links = links

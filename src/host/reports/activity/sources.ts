@@ -34,4 +34,8 @@ export interface DiskDamage {
 export interface DiskReport {
   readonly failure?: string
   readonly damage?: DiskDamage
+  /** Where the member keeps the shared values, if not in a folder that lasts. `container`: in one that ends with its container. */
+  readonly place?: 'store' | 'container' | 'nowhere'
+  /** It holds shared values, and was meant to keep them. */
+  readonly hasValues?: boolean
 }

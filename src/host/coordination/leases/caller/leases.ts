@@ -50,7 +50,7 @@ import {
   withReason,
   withTitle,
 } from './misses.ts'
-import { Reports } from './reports.ts'
+import { Reports, type Stored } from './reports.ts'
 import type { Run } from './run.ts'
 import { Stalls } from './stalls.ts'
 import { VoteQueue } from './vote-queue.ts'
@@ -66,6 +66,7 @@ const FIRST_TERM_MS = 1.5 * SETTLE_MS
 const WAITING_CALLS_MAX = 100_000
 
 export interface LeasesParts {
+  readonly stored: Stored
   readonly host: TableHost
   readonly council: Council
   readonly faults: Faults
@@ -132,7 +133,7 @@ export class Leases implements AttemptParts {
     this.client = new VoterClient(host, council, parts.traces, (requests) =>
       voter.answer(requests, host.selfName),
     )
-    this.reports = new Reports(this)
+    this.reports = new Reports(this, parts.stored)
     this.stalls = new Stalls(host, council)
     this.held = new HeldLeases(host.clock, this.budget)
     council.onChange(() => this.#followCouncil())

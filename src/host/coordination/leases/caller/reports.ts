@@ -2,7 +2,7 @@
 // Without the report, the key would become free when the lease ends, and the job could run again. Trustees renew with it too.
 
 import { backOffMs } from '../../../../core/base/back-off.ts'
-import { WaitGroup } from '../../../base/async/waiting.ts'
+import { WaitGroup, waitAtMost } from '../../../base/async/waiting.ts'
 import type { TableHost } from '../../hand-over/table.ts'
 import { ASK_MS, PAUSE_MS_MAX, PAUSE_MS_MIN } from '../../hand-over/times.ts'
 import type { Claim } from '../protocol/claims.ts'
@@ -10,14 +10,21 @@ import { type BallotParts, holdRound } from './ballot.ts'
 
 /** The caller may ask for a key with a shorter time again at once, and a late seat would still name this run. */
 const SHORT_TTL_MS = 1000
+/** A job has run whether or not that can be stored, so its call waits no longer for a disk or database. */
+const STORED_MS = 1000
+
+/** Resolves when the finished keys of this node are stored; undefined if no caller has to wait for that. */
+export type Stored = () => Promise<void> | undefined
 
 export class Reports {
   /** The number of claims that no quorum has confirmed yet. */
   open = 0
   readonly #parts: BallotParts & { readonly host: TableHost }
+  readonly #stored: Stored
   readonly #pauses: WaitGroup
 
-  constructor(parts: BallotParts & { readonly host: TableHost }) {
+  constructor(parts: BallotParts & { readonly host: TableHost }, stored: Stored) {
+    this.#stored = stored
     this.#parts = parts
     this.#pauses = new WaitGroup(parts.host.clock)
   }
@@ -41,6 +48,8 @@ export class Reports {
         await this.#pauses.pause(backOffMs(retries, PAUSE_MS_MIN, PAUSE_MS_MAX), {})
         if (!isWanted()) return false
       }
+      const stored = claim.stage === 'done' ? this.#stored() : undefined
+      if (stored) await waitAtMost(this.#parts.host.clock, { timeoutMs: STORED_MS }, stored)
       return true
     } catch {
       return false

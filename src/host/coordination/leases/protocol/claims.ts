@@ -63,6 +63,8 @@ const RELEASED_MAX = 10_000
 export class Claims {
   /** Grows with each change that a copy must carry. */
   version = 0
+  /** Called when a key is finished, and when that is taken back. */
+  onFinished: ((claim: Claim) => void) | undefined
   readonly #parts: ClaimsParts
   readonly #done: ExpiringRows<Kept>
   readonly #open: ExpiringRows<{ untilMs: Millis; claims: readonly Kept[] }>
@@ -85,6 +87,10 @@ export class Claims {
   /** The claims of all runs that have not ended. */
   open(now: Millis): readonly Claim[] {
     return this.#open.keys(now).flatMap((key) => this.#openOf(key, now))
+  }
+
+  finished(now: Millis): readonly Claim[] {
+    return this.#done.filter(() => true, now)
   }
 
   /** The open claims that this member has only as copies, so that their holders may not know of it. */
@@ -152,9 +158,14 @@ export class Claims {
     if (before?.run === run) {
       // The end of a finished key is fixed, and each delay of a copy adds to it. So the earliest is the most exact.
       Object.assign(before, { untilMs: Math.min(before.untilMs, untilMs) })
+      if (untilMs <= now) this.onFinished?.(before)
       return true
     }
-    return (before?.untilMs ?? now) >= untilMs || this.#done.set(key, this.#kept(claim, ''), now)
+    if ((before?.untilMs ?? now) >= untilMs) return true
+    const kept = this.#kept(claim, '')
+    if (!this.#done.set(key, kept, now)) return false
+    this.onFinished?.(kept)
+    return true
   }
 
   /** Frees the key of a run that has ended unfinished. */

@@ -9,11 +9,13 @@ import {
   FileContents,
   HearsayError,
   type KeptRecord,
-} from '../../../src/core/index.ts'
-import { persistenceOf } from '../../../src/host/state/persistence.ts'
-import { ManualClock } from '../../../src/testing/manual-clock.ts'
-import { bufferBytes } from '../../v8.ts'
-import { loggerInto } from '../fake-node.ts'
+} from '../../../../src/core/index.ts'
+import { FolderStorage } from '../../../../src/host/state/storage/folder-storage.ts'
+import type { StorageParts } from '../../../../src/host/state/storage/storage.ts'
+import { StoredRows } from '../../../../src/host/state/storage/stored-rows.ts'
+import { ManualClock } from '../../../../src/testing/manual-clock.ts'
+import { bufferBytes } from '../../../v8.ts'
+import { loggerInto } from '../../fake-node.ts'
 
 /** A disk that does each job when it is told how the job ends. */
 class HandDisk {
@@ -49,7 +51,7 @@ const write = (version: number, value = Uint8Array.of(version)): KeptRecord => (
   endsMs: undefined,
 })
 
-function setUp(durability: Durability) {
+function setUp(durability: Durability, hasPeers = () => true) {
   const clock = new ManualClock()
   const disk = new HandDisk()
   const lines: string[] = []
@@ -58,9 +60,13 @@ function setUp(durability: Durability) {
   const kept = { generation: 1, ceilingMs: 0, company: 0, streams: [] }
   const opened = { disk, path: '/data/state', durability, kept, book, fileBytes: 10 }
   const tell = (command: Command) => void told.push(command)
-  const persistence = persistenceOf({ opened, clock, logger: loggerInto(lines), tell })
+  const parts = { clock, logger: loggerInto(lines), rows: new StoredRows(clock), hasPeers }
+  const persistence = new FolderStorage(
+    { ...parts, commands: { tell } } as unknown as StorageParts,
+    opened,
+  )
   /** `waiting`, `kept` or the code of the error. */
-  const standing = async (settled: Promise<void>) => {
+  const standing = async (settled = Promise.resolve()) => {
     let text = 'waiting'
     settled.then(
       () => {
@@ -108,7 +114,7 @@ describe('with fsync', () => {
   test('a disk that works again gets everything, and writes succeed again', async () => {
     const { clock, disk, persistence, lines, standing } = setUp('fsync')
     persistence.keep([write(1)])
-    persistence.settled().catch(() => {})
+    persistence.settled()?.catch(() => {})
     clock.run(10)
     await disk.end(new Error('EIO'))
     clock.run(1000)
@@ -124,6 +130,15 @@ describe('with fsync', () => {
 })
 
 describe('without fsync', () => {
+  test('a single member waits until its write is in the file, and no timer delays that', async () => {
+    const { disk, persistence, standing } = setUp('async', () => false)
+    persistence.keep([write(1)])
+    const first = await standing(persistence.settled())
+    expect([first(), disk.jobs]).toMatchObject(['waiting', [{ kind: 'append', sync: false }]])
+    await disk.end()
+    expect(first()).toBe('kept')
+  })
+
   test('nobody waits, and a disk that fails is only told of', async () => {
     const { clock, disk, persistence, lines, standing } = setUp('async')
     persistence.keep([write(1)])

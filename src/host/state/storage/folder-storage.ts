@@ -1,0 +1,124 @@
+// Keeps a node's state in a data folder: takes over what earlier processes have left there, and stores each change.
+//
+// Invariant: while a file is damaged, nothing is written. The start goes on only if this node has received each write that
+// the file still shows. Otherwise it fails, and an operator decides.
+
+import { type Book, holdsAll, type KeptRecord } from '../../../core/index.ts'
+import type { DiskDamage, DiskReport } from '../../reports/activity/sources.ts'
+import { damageText, type OpenedDisk } from './disk.ts'
+import { Persistence } from './persistence.ts'
+import {
+  absorb,
+  countersOf,
+  noCounts,
+  type Storage,
+  type StorageParts,
+  sharedBook,
+} from './storage.ts'
+
+export class FolderStorage implements Storage {
+  isComplete: boolean
+  readonly isKeeping: boolean
+  readonly #parts: StorageParts
+  readonly #opened: OpenedDisk
+  readonly #persistence: Persistence
+  readonly #counts = noCounts()
+  #damage: DiskDamage | undefined
+  #hasFoundValues = false
+
+  constructor(parts: StorageParts, opened: OpenedDisk) {
+    const { clock, commands, logger, rows } = parts
+    const { damaged = [], disk, durability, fileBytes, path } = opened
+    this.#parts = parts
+    this.#opened = opened
+    this.isComplete = damaged.length === 0
+    this.isKeeping = durability !== 'none'
+    this.#persistence = new Persistence({
+      ...{ clock, disk, durability, fileBytes, logger, path },
+      book: bookOf(parts, opened),
+      counts: this.#counts,
+      isHeld: !this.isComplete,
+      onLife: (generation) => commands.tell({ kind: 'life', generation }),
+    })
+    if (this.isKeeping) rows.onChange = () => clock.soon(() => this.#keepRows())
+  }
+
+  begin(): void {
+    this.#parts.commands.tell({ kind: 'restore', kept: this.#opened.kept })
+  }
+
+  started(): void {
+    const { book, found = [] } = this.#opened
+    this.#hasFoundValues = found.some(({ copies }) => copies.length > 0)
+    // Only the end of the node rejects it.
+    for (const file of found) absorb(this.#parts, file).catch(() => {})
+    if (book === undefined && found.length > 0 && this.isComplete) this.#persistence.replace()
+    found.length = 0
+  }
+
+  complete(): Promise<void> | undefined {
+    const { hasPeers, logger, machine, rows } = this.#parts
+    const { damaged = [], path } = this.#opened
+    const held = damaged.length > 0 ? machine.state.copies() : []
+    const lacking = damaged.find(
+      ({ copies }) => !(hasPeers() || this.#hasFoundValues) || !holdsAll(held, copies),
+    )
+    if (lacking !== undefined) return Promise.reject(lacking.error)
+    for (const { fileBytes, lostBytes, onMerged } of damaged.splice(0)) {
+      this.#damage = { fileBytes, lostBytes }
+      const text = `a state file is damaged: ${damageText(this.#damage)}; this node has received its shared values from other members, and replaces it; check the disk`
+      logger.warn({ path }, text)
+      onMerged?.()
+      this.#persistence.replace()
+    }
+    this.isComplete = true
+    if (!hasPeers()) rows.resumeAfterFullStop()
+    return undefined
+  }
+
+  keep(records: readonly KeptRecord[]): void {
+    this.#persistence.keep(records)
+  }
+
+  settled(): Promise<void> | undefined {
+    if (this.#opened.durability !== 'fsync' && this.#parts.hasPeers()) return undefined
+    this.#keepRows()
+    return this.#persistence.written()
+  }
+
+  keysChanged(keyring: readonly Uint8Array[]): void {
+    this.#opened.disk.keysChanged?.(keyring)
+  }
+
+  async close() {
+    this.#keepRows()
+    this.#parts.rows.onChange = undefined
+    const failure = await this.#persistence.close()
+    return this.#parts.hasPeers() ? undefined : failure
+  }
+
+  counters() {
+    return countersOf(this.#counts, this.#persistence.failureCode !== undefined)
+  }
+
+  report(): DiskReport {
+    const [{ failureCode: failure }, damage] = [this.#persistence, this.#damage]
+    const faults = { ...(failure && { failure }), ...(damage && { damage }) }
+    if (this.isKeeping && !this.#opened.isTransient) return faults
+    const hasValues = this.isKeeping && this.#parts.machine.state.hasLastingValue()
+    return { ...faults, place: this.isKeeping ? 'container' : 'nowhere', hasValues }
+  }
+
+  #keepRows(): void {
+    const { rows } = this.#parts
+    if (rows.hasChanges) this.#persistence.keep(rows.take().map(rows.recordOf))
+  }
+}
+
+function bookOf(parts: StorageParts, { book, durability }: OpenedDisk): Book {
+  if (book === undefined) return sharedBook(parts)
+  return {
+    apply: (record) => book.apply(record),
+    file: (wallMs) => book.file(wallMs, durability === 'none' ? [] : parts.rows.all()),
+  }
+}

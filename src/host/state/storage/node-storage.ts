@@ -1,0 +1,32 @@
+// Chooses the storage of a node by its options, and tells it about members.
+
+import type { MemberView } from '../../../core/index.ts'
+import type { OpenedDisk } from './disk.ts'
+import { FolderStorage } from './folder-storage.ts'
+import { NoStorage, type Unstored } from './no-storage.ts'
+import type { StatePlan } from './state-options.ts'
+import { isPeer, type Storage } from './storage.ts'
+import { StoreStorage, type StoreStorageParts } from './store-storage.ts'
+
+export interface NodeStorageParts
+  extends Omit<StoreStorageParts, 'durability' | 'hasPeers' | 'store'> {
+  readonly opened?: OpenedDisk | undefined
+  readonly state?: StatePlan | undefined
+  readonly unstored?: Unstored | undefined
+}
+
+export function storageOf(given: NodeStorageParts) {
+  const { config, opened, state, unstored } = given
+  const peers = new Set<string>()
+  const parts = { ...given, hasPeers: () => peers.size > 0 }
+  let storage: Storage
+  if (state?.store) storage = new StoreStorage({ ...parts, ...state, store: state.store })
+  else storage = opened ? new FolderStorage(parts, opened) : new NoStorage(parts, unstored)
+  const memberSeen = (member: MemberView) => {
+    if (!storage.isKeeping && unstored === undefined) return
+    if (isPeer(member, config.name)) peers.add(member.name)
+    else peers.delete(member.name)
+    storage.memberSeen?.(member)
+  }
+  return { storage, memberSeen }
+}

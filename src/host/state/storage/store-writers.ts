@@ -1,0 +1,43 @@
+// Chooses the member that writes to the database for all, among those that have a store and are not suspected.
+// Members may choose differently for a while. That costs only load, since each writer has a log of its own.
+
+import { MARK, type MemberView } from '../../../core/index.ts'
+import { hashOf } from '../../base/rendezvous.ts'
+
+/** Above any hash. Not all members can reach a leaf, and one that has left writes only if no other member can. */
+const [LEAF, LEFT] = [2 ** 33, 2 ** 34]
+
+export class StoreWriters {
+  readonly #selfName: string
+  readonly #rankByName = new Map<string, number>()
+  #first: string | undefined
+
+  constructor(selfName: string) {
+    this.#selfName = selfName
+    this.#rankByName.set(selfName, hashOf(selfName).low >>> 0)
+  }
+
+  get others(): readonly string[] {
+    return [...this.#rankByName.keys()].filter((name) => name !== this.#selfName)
+  }
+
+  get first(): string {
+    this.#first ??= [...this.#rankByName].reduce((one, other) =>
+      other[1] < one[1] ? other : one,
+    )[0]
+    return this.#first
+  }
+
+  /** Returns whether the choice may have changed. */
+  note(member: MemberView): boolean {
+    const { isLeaf, name, status } = member
+    const before = this.#rankByName.get(name)
+    if (name === this.#selfName || (status === 'alive' && member.marks?.includes(MARK.hasStore))) {
+      const penalty = (isLeaf ? LEAF : 0) + (status === 'left' ? LEFT : 0)
+      this.#rankByName.set(name, penalty + (hashOf(name).low >>> 0))
+    } else this.#rankByName.delete(name)
+    if (before === this.#rankByName.get(name)) return false
+    this.#first = undefined
+    return true
+  }
+}
