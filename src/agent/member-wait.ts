@@ -6,6 +6,9 @@ import { WAIT_MS_MAX } from './contract.ts'
 /** The command waits this much longer than the agent, to receive its answer. */
 export const ANSWER_MS = 2000
 
+/** The wait of a write or an event for a second member. It outlasts the detection of a failed one. */
+export const SECOND_MEMBER_MS = 30_000
+
 /** A wait as the value of a query. */
 export function waitText(waitMs: number): string {
   return String(Math.min(WAIT_MS_MAX, Math.max(1, Math.floor(waitMs))))

@@ -15,10 +15,12 @@ import {
   checkKind,
   checkName,
   checkText,
+  configError,
   copyBytes,
   readFlag,
   readSeeds,
   readTags,
+  show,
 } from './base/arguments.ts'
 import { catchRejection, REPORT_ERROR } from './base/async/listeners.ts'
 import { type Settle, wait } from './base/async/waiting.ts'
@@ -225,10 +227,21 @@ class Hearsay implements Node {
 
   // ---- acting -------------------------------------------------------------------------
 
-  readonly broadcast: Node['broadcast'] = async (name, payload, options = {}) => {
+  readonly broadcast: Node['broadcast'] = (name, payload, options) =>
+    this.#parts.effects.follow(
+      typeof name === 'string' ? name : 'events',
+      this.#broadcast(name, payload, options),
+    )
+
+  readonly #broadcast: Node['broadcast'] = async (name, payload, options = {}) => {
     checkName('name', name)
     const coalesce = readFlag('coalesce', options)
     checkNames('broadcast', options)
+    const { acks } = options
+    if (acks !== undefined && acks !== 1)
+      throw configError(
+        `acks: 1 expected, got ${show(acks)}; leave it out to wait for a second member`,
+      )
     if (INTERNAL_EVENTS.includes(name) && !isInternalUse(options))
       throw reservedError('event', name)
     try {
@@ -236,6 +249,7 @@ class Hearsay implements Node {
         name,
         payload: payloadBytes(payload),
         coalesce,
+        waits: acks === undefined,
       })
     } catch (error) {
       throw namedError(error, 'broadcast', name)

@@ -112,7 +112,9 @@ test('payloads that cannot be fetched stop counting when they arrive', async () 
   const budget = useBudget()
   await cluster.complete(cluster.start('n2').ready())
   cluster.block('tcp', ['n2'])
-  const events = times(20, () => cluster.node('n1').broadcast('x', new Uint8Array(2048)))
+  const events = times(20, () =>
+    cluster.node('n1').broadcast('x', new Uint8Array(2048), { acks: 1 }),
+  )
   await cluster.complete(Promise.all(events))
   await cluster.run(3000)
   expect(budget.bytes).toBeGreaterThan(20 * 2048)

@@ -1,6 +1,6 @@
 // Samples of the messages that the small cluster of `cluster.ts` does not send in every run.
 
-import { encodeRequest, encodeSummary } from '../../src/core/wire/event-messages.ts'
+import { encodeReceipt, encodeRequest, encodeSummary } from '../../src/core/wire/event-messages.ts'
 import { encodeMissing, type NodeState } from '../../src/core/wire/index.ts'
 import { encodeRelay } from '../../src/core/wire/serf-queries.ts'
 import { encodeTableMessage } from '../../src/core/wire/table-messages.ts'
@@ -31,6 +31,7 @@ const USER_MESSAGES = [
   encodeWitnessMessage({ kind: 'refused', seqNo: 1, incarnation: 1, node: 'n1' }),
   encodeSummary({ kind: 'summary', salt: 1, sums: new Uint8Array(256) }),
   encodeRequest([missed], 1000, { byTcp: true }) ?? [],
+  encodeReceipt({ author: 'n1', generation: 1, held: [{ from: 1, to: 2 }] }),
   encodeMissing(['n9'], 1000),
   encodeRelay({ ip, port: 7946, name: 'n1', inner: Uint8Array.of(5, 0x80) }),
 ].flat()

@@ -7,6 +7,7 @@ import type { AgentClient } from '../client.ts'
 import type { CommandContext, RunCommand } from '../command.ts'
 import { CommandError, type Exit, exits } from '../contract.ts'
 import type { CoverageJson } from '../http/shapes.ts'
+import { ANSWER_MS, SECOND_MEMBER_MS } from '../member-wait.ts'
 import { coverageTable, spreadText } from '../terminal/coverage-table.ts'
 import { listed, plural, visible } from '../terminal/text.ts'
 import { measuredText } from '../terminal/time.ts'
@@ -32,6 +33,7 @@ export const event: RunCommand = async (context) => {
       payloadBase64: Buffer.from(payload).toString('base64'),
       coalesce: flags.coalesce === true,
     },
+    timeoutMs: context.hasTimeout ? context.timeoutMs : SECOND_MEMBER_MS + ANSWER_MS,
   })
   if (flags.wait === true) return await waitForAll(sent.id, client, context)
   const text = () => print.line(`sent ${visible(name)} as ${visible(sent.id)}`)

@@ -148,11 +148,11 @@ export const routes = {
     method: 'POST',
     path: '/v1/events',
     scope: 'write',
-    does: 'Sends an event to all members.',
+    does: 'Sends an event to all members, and answers when a second member has it, if there is one.',
     query: shapes.noQuery,
     body: shapes.eventRequest,
     answer: { kind: 'json', shape: shapes.eventSent },
-    errors: ['HEARSAY_TOO_LARGE', 'HEARSAY_QUEUE_FULL'],
+    errors: ['HEARSAY_TOO_LARGE', 'HEARSAY_QUEUE_FULL', 'HEARSAY_TIMEOUT'],
   },
   events: {
     method: 'GET',

@@ -3,16 +3,13 @@
 
 import { type CommandContext, textFlag } from '../command.ts'
 import { CommandError, type Exit, exits } from '../contract.ts'
-import { ANSWER_MS, memberWait, waitText } from '../member-wait.ts'
+import { ANSWER_MS, memberWait, SECOND_MEMBER_MS, waitText } from '../member-wait.ts'
 import { visible } from '../terminal/text.ts'
-
-/** A write without `--acks` outlasts the detection of a failed member. */
-const WRITE_MS = 30_000
 
 /** The query of a write, and the timeout of its request. `--timeout` limits the wait. Throws exit 2. */
 export function writeWait(context: CommandContext) {
   const acks = membersFlag(context, 'acks', ['all', 'majority'])
-  const { query, timeoutMs } = memberWait(context, acks ? context.timeoutMs : WRITE_MS)
+  const { query, timeoutMs } = memberWait(context, acks ? context.timeoutMs : SECOND_MEMBER_MS)
   return { query: { ...query, ...(acks && { acks }) }, timeoutMs }
 }
 

@@ -41,8 +41,10 @@ export const errorTable = {
         next: 'Stop when `signal` aborts. Raise `ttlMs`, or find out why the [lease](guarantees/leases.md) was not renewed.',
       },
       unconfirmed: {
-        cause: 'Too few members confirmed a write or broadcast in time.',
-        retry: 'Only if idempotent: it has taken effect on this node, and goes on spreading.',
+        cause:
+          'Too few members confirmed a write or broadcast in time, or the data of a node that called `leave()`.',
+        retry:
+          'Only if idempotent: the call has taken effect on this node, and spreads for as long as the node runs.',
         next: 'Run `hearsay doctor`, and look for [members that lack the value](troubleshooting/values.md).',
       },
       overloaded: {

@@ -175,6 +175,8 @@ export type Command =
       readonly name: string
       readonly payload: Uint8Array
       readonly coalesce: boolean
+      /** Waits until a second member holds it, if there is one; the outcome can also be `timeout`. */
+      readonly acks?: EventAcks | undefined
     }
   /** Gossips a raw memberlist user message to all members; outcome `ok`, `too-large`. */
   | { readonly kind: 'gossip'; readonly payload: Uint8Array }
@@ -206,6 +208,13 @@ export type Command =
   | { readonly kind: 'ask-event'; readonly event: EventId; readonly timeoutMs: Millis }
   | KeyCommand
   | StateCommand
+
+/** How a broadcast waits for a second member. */
+export interface EventAcks {
+  readonly timeoutMs: Millis
+  /** The caller sends it as soon as its last call has ended, so no further event would come to fill its packet. */
+  readonly isInTurn: boolean
+}
 
 /** An address to join, and the seed as the user wrote it, for messages. */
 export interface JoinTarget {

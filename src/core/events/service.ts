@@ -8,6 +8,7 @@ import { withoutAuthor } from '../wire/authors.ts'
 import { isEventMessage, isSignedRepair } from '../wire/event-messages.ts'
 import { decodeOwnMessage } from '../wire/own-messages.ts'
 import { decodeSerfMessage, SERF_TAG } from '../wire/serf-messages.ts'
+import { awaitReceipt, canBeConfirmed, endWithoutReceipt, sendOwedReceipts } from './confirming.ts'
 import { drain } from './draining.ts'
 import { learnTime, memberJoined } from './event-clock.ts'
 import { noteReunion, scheduleDigest } from './event-digests.ts'
@@ -18,8 +19,12 @@ import { backlogLimits } from './receivers.ts'
 import { sendOwnEvent, takeEvent } from './user-events.ts'
 export const eventService = {
   commands: {
-    broadcast(parts, { name, payload, coalesce }, id) {
-      done(parts, id, sendOwnEvent(parts, { name, payload, coalesce }))
+    broadcast(parts, { name, payload, coalesce, acks }, id) {
+      const asks = (acks !== undefined && canBeConfirmed(parts)) || undefined
+      if (acks?.isInTurn) parts.events.batcher.isAwaited = true
+      const outcome = sendOwnEvent(parts, { name, payload, coalesce, asks })
+      if (acks === undefined || outcome.kind !== 'event') return done(parts, id, outcome)
+      awaitReceipt(parts, id, outcome.event, acks)
     },
     'ask-event'(parts, { event, timeoutMs }, id) {
       askEvent(parts, id, event, timeoutMs)
@@ -28,6 +33,10 @@ export const eventService = {
   facts: { backlogLimits, lamportTime: ({ events }) => events.clock.time },
 
   observe(parts, news) {
+    if (news.kind === 'step-ended') {
+      sendOwedReceipts(parts)
+      return endWithoutReceipt(parts)
+    }
     // Serf's push/pull repeats events of any age, and without their origin.
     if (news.kind === 'tick' && parts.config.application !== 'serf') parts.events.expire(parts.now)
     if (news.kind === 'member-met') memberJoined(parts, news)

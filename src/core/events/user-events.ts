@@ -12,11 +12,12 @@ import { OWN_WAITING_MAX } from '../kernel/tables/own-broadcasts.ts'
 import { crc32 } from '../wire/crc32.ts'
 import { encodeSerfMessage, type SerfEvent } from '../wire/serf-messages.ts'
 import { encodeMarks } from '../wire/write-marks.ts'
+import { noteHeld } from './confirming.ts'
 import { scheduleDigest } from './event-digests.ts'
 import type { EventParts } from './event-parts.ts'
 import { eventBytesMax, queueForTree, takesTree } from './event-tree.ts'
 import type { HeldEvent } from './log/event-feed.ts'
-import { TOPIC_EVENT } from './log/events.ts'
+import { type Arrival, TOPIC_EVENT } from './log/events.ts'
 import { doDigestsSuffice, LIMITS_WITH_DIGESTS } from './receivers.ts'
 import { releaseInOrder } from './topic-events.ts'
 
@@ -28,7 +29,7 @@ const EVENT_ACCEPTED_BYTES_MAX = 9216
 /** Sends an event of this node to all members, or returns the limit that forbids it. */
 export function sendOwnEvent(
   parts: EventParts,
-  given: Pick<SerfEvent, 'name' | 'payload' | 'coalesce'>,
+  given: Pick<SerfEvent, 'name' | 'payload' | 'coalesce' | 'asks'>,
 ): Outcome {
   const { events, config, random, now } = parts
   const origin = events.nextOrigin(config.name, given.name, random, now)
@@ -79,10 +80,20 @@ export function takeEvent(
   const { now } = parts
   const heard = { bytes, from, atMs: wallMs(parts), heardMs: now - ageMs }
   const arrival = parts.events.receive(event, heard, now)
+  if (event.asks) noteAsking(parts, event, arrival)
   if (arrival === 'echo') return parts.outbox.echo(parts.outbox.user, rumorName(event))
   if (arrival !== 'new') return drop(parts, `event_${arrival}`)
   deliver(parts, event, from)
   if (isPassedOn && event.name !== TOPIC_EVENT) passOn(parts, event, { bytes, own: false })
+}
+
+/** An event whose author waits needs a receipt. If it is our own, this copy is as good as one. */
+function noteAsking(parts: EventParts, { origin }: SerfEvent, arrival: Arrival): void {
+  const { broadcasts, feeds, owedReceipts } = parts.events
+  const feed = origin && feeds.find(origin)
+  if (origin === undefined || feed === undefined) return
+  if (feed === broadcasts) noteHeld(parts, [{ from: origin.seq, to: origin.seq }])
+  else if (arrival === 'new' && !owedReceipts.has(feed)) owedReceipts.set(feed, false)
 }
 
 function deliver(parts: EventParts, event: SerfEvent, from: string): void {

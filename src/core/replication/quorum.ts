@@ -213,7 +213,8 @@ export function quorumTick(parts: PacketParts<Uses>): void {
 /** While receipts end the waits for a second member, questions would only add packets. */
 function isDue(parts: StateFacts, { rule, waits, metMs = 0 }: QuorumGroup): boolean {
   if (rule !== 'second') return true
-  return parts.now >= Math.max(metMs, waits[0]?.sinceMs ?? 0) + RECEIPT_MS + usualRttMs(parts)
+  const patienceMs = RECEIPT_MS + usualRttMs(parts) + parts.awareness.graceMs(parts.now)
+  return parts.now >= Math.max(metMs, waits[0]?.sinceMs ?? 0) + patienceMs
 }
 
 /** The missing number of members, and a few more. */

@@ -25,6 +25,7 @@ const TYPE = {
   batch: 15,
   summary: 0x38,
   tcpRequest: 0x39,
+  receipt: 0x3a,
 } as const
 
 // ---- types ------------------------------------------------------------------------------
@@ -105,7 +106,20 @@ export interface EventBatch {
   readonly events: readonly Uint8Array[]
 }
 
-export type EventMessage = EventBatch | EventDigest | EventSummary | EventRequest | EventRepair
+/** The sender holds these events of the receiver. */
+export interface EventReceipt extends FeedName {
+  readonly kind: 'receipt'
+  /** In ascending order. */
+  readonly held: readonly SeqRange[]
+}
+
+export type EventMessage =
+  | EventBatch
+  | EventDigest
+  | EventSummary
+  | EventRequest
+  | EventRepair
+  | EventReceipt
 
 // ---- writing ----------------------------------------------------------------------------
 
@@ -156,14 +170,25 @@ export function encodeRequest(
   const type = byTcp ? TYPE.tcpRequest : TYPE.request
   return encodeList(type, items, bytesMax, (writer, { withinMs, missing }) => {
     writeVarint(writer, withinMs)
-    writeVarint(writer, missing.length)
-    let before = 0
-    for (const { from, to } of missing) {
-      writeVarint(writer, from - before)
-      writeVarint(writer, to - from)
-      before = to
-    }
+    writeRanges(writer, missing)
   })
+}
+
+export function encodeReceipt(receipt: Omit<EventReceipt, 'kind'>): Uint8Array {
+  const writer = beginFrame(TYPE.receipt)
+  writeFeed(writer, receipt)
+  writeRanges(writer, receipt.held)
+  return endFrame(writer)
+}
+
+function writeRanges(writer: ByteWriter, ranges: readonly SeqRange[]): void {
+  writeVarint(writer, ranges.length)
+  let before = 0
+  for (const { from, to } of ranges) {
+    writeVarint(writer, from - before)
+    writeVarint(writer, to - from)
+    before = to
+  }
 }
 
 function encodeList<T extends FeedName>(
@@ -272,6 +297,7 @@ const READ: FrameReaders<EventMessage> = {
   }),
   [TYPE.request]: (reader) => ({ kind: 'request', items: readRequested(reader) }),
   [TYPE.tcpRequest]: (reader) => ({ kind: 'request', items: readRequested(reader), byTcp: true }),
+  [TYPE.receipt]: (reader) => ({ kind: 'receipt', ...readFeed(reader), held: readRanges(reader) }),
   [TYPE.repair]: (reader) => ({
     kind: 'repair',
     more: (reader.u8() & 1) !== 0,

@@ -83,6 +83,7 @@ const EVENT = struct({ kind: 'event' }, [
   ['CC', 'coalesce', bool],
   ['Origin', 'origin', origin, 'omitempty'],
   ['Marks', 'marks', optional(bytes), 'omitempty'],
+  ['Ack', 'asks', optional(bool), 'omitempty'],
 ])
 
 const QUERY = struct({ kind: 'query' }, [
@@ -126,10 +127,12 @@ export type SerfState = ValueOf<typeof STATE>
 /**
  * A user event; `coalesce` lets receivers merge several events of one name. Serf writes no origin.
  */
-export type SerfEvent = Omit<ValueOf<typeof EVENT>, 'origin' | 'marks'> & {
+export type SerfEvent = Omit<ValueOf<typeof EVENT>, 'origin' | 'marks' | 'asks'> & {
   /** The write marks of the author (write-marks.ts). */
   readonly marks?: Uint8Array | undefined
   readonly origin?: EventOrigin | undefined
+  /** The author waits for a receipt. */
+  readonly asks?: boolean | undefined
 }
 /** A query of Serf. `timeout` is in nanoseconds; flag 1 asks for acks, flag 2 forbids re-broadcasting. */
 export type SerfQuery = ValueOf<typeof QUERY>

@@ -242,8 +242,9 @@ export interface Node extends AsyncDisposable, NodeMessages, NodeOnce, NodeOwner
    * Serf's agents. Each receives it once. Bytes and text arrive as they are, anything else as JSON.
    * Up to 512 bytes of name and payload travel by gossip. Larger payloads, of up to 32 MiB,
    * take longer, since members fetch them from each other; with `application: 'serf'` they are rejected. `coalesce`
-   * affects only Serf agents, which may then merge events of one name. Resolves when the event is on its way, before
-   * the listeners receive it. Rejects with `HEARSAY_QUEUE_FULL` while 4096 events of this node wait to be sent. Waits
+   * affects only Serf agents, which may then merge events of one name. Resolves when a second member has the event,
+   * if there is one, and rejects with `HEARSAY_TIMEOUT` after 30 s. With `acks: 1`, it does not wait for that.
+   * Rejects with `HEARSAY_QUEUE_FULL` while 4096 events of this node wait to be sent. Waits
    * while members fetch 64 MiB of earlier ones.
    * @example
    * await node.broadcast('price-changed', { article: 'tea', price: 4 })
@@ -251,7 +252,7 @@ export interface Node extends AsyncDisposable, NodeMessages, NodeOnce, NodeOwner
   readonly broadcast: (
     name: string,
     payload?: Uint8Array | string | object | number | boolean | null,
-    options?: { readonly coalesce?: boolean },
+    options?: { readonly coalesce?: boolean; readonly acks?: 1 },
   ) => Promise<{ readonly id: string }>
   /**
    * Sends a raw memberlist message to random members, up to 4 · ⌈log10(members + 1)⌉ copies in all. They do not pass it

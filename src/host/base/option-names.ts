@@ -34,7 +34,7 @@ const NAMES = {
   subscribers: WAITING,
   compare: WAITING,
   events: ['kinds', 'signal'],
-  broadcast: ['coalesce'],
+  broadcast: ['coalesce', 'acks'],
   'node.send': ['reliable'],
   keys: WAITING,
   keyStep: ['force', 'timeoutMs', 'signal'],

@@ -13,7 +13,7 @@ import type { WriteOptions, Written } from '../api/shared-kinds-api.ts'
 import type { Waiting } from '../api/waiting-api.ts'
 import { checkCount, checkWaiting } from '../base/arguments.ts'
 import { type Commands, errorFor } from '../base/async/commands.ts'
-import { type EffectCalls, livingWaitMs } from '../base/async/effect-calls.ts'
+import { type EffectCalls, livingWaitMs, unconfirmed } from '../base/async/effect-calls.ts'
 import { type CallLimits, CallTable } from '../base/call-table.ts'
 import { namedError } from '../base/named-error.ts'
 import { checkNames } from '../base/option-names.ts'
@@ -184,10 +184,6 @@ function isLasting(write: StateWrite): boolean {
   if (write.kind !== 'state-put' || write.op.kind === 'delete' || write.op.kind === 'remove')
     return false
   return !('lease' in write.op && write.op.lease === true)
-}
-
-export function unconfirmed(text: string): HearsayError {
-  return new HearsayError('HEARSAY_TIMEOUT', text, { reason: 'unconfirmed' })
 }
 
 /** The size of a write that waits for the join. */

@@ -21,7 +21,6 @@ const EFFECT_MS = 600_000
 /** The same for other calls. `extend` gets the default lease. */
 const MS_BY_CALL: Readonly<Record<string, Millis>> = {
   'lock.extend': 30_000,
-  'node.broadcast': 200,
   'node.topic(…).publish': 0,
 }
 const CALLS_MAX = 1000

@@ -24,6 +24,8 @@ const UNFILLED_COST = 8
 export class EventBatcher {
   /** When the last batch was taken. */
   sentMs = Number.NEGATIVE_INFINITY
+  /** No further event will fill the next batch, since the caller waits for this one. */
+  isAwaited = false
   readonly #waiting: EncodedEvent[] = []
   readonly #packets = new TokenBucket(PACKETS_AT_ONCE, PACKETS_PER_SECOND)
   /** When the last events were delivered, oldest first. */
@@ -57,7 +59,12 @@ export class EventBatcher {
       return free < 0
     })
     const isFilled = end >= 0
-    if (this.size === 0 || !this.#packets.spend(nowMs, isFilled ? 1 : UNFILLED_COST)) return []
+    if (
+      this.size === 0 ||
+      !this.#packets.spend(nowMs, isFilled || this.isAwaited ? 1 : UNFILLED_COST)
+    )
+      return []
+    this.isAwaited = false
     this.sentMs = nowMs
     // A new key can make the room smaller than an event that waits already.
     return this.#waiting.splice(0, isFilled ? Math.max(1, end) : this.size)

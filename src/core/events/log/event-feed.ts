@@ -243,6 +243,11 @@ export class EventFeed {
     return announced
   }
 
+  /** The highest ranges of the events that were received. */
+  lastRanges(count: number): readonly NumberRange[] {
+    return this.#had.ranges.slice(-count)
+  }
+
   /** Records that an event has come in a batch; false if it did before, or is no longer held. */
   noteInBatch(seq: number): boolean {
     if (!this.#held.has(seq) || this.#inBatch.has(seq)) return false

@@ -14,6 +14,10 @@ export class NumberSet {
   /** In ascending order, never touching each other. */
   readonly #ranges: NumberRange[] = []
 
+  get ranges(): readonly NumberRange[] {
+    return this.#ranges
+  }
+
   has(number: number): boolean {
     const range = this.#ranges[this.#indexOf(number)]
     return range !== undefined && range.from <= number

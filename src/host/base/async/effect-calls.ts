@@ -4,7 +4,7 @@
 // Its promise notices the first handler. If the call fails without one, the failure is logged and
 // counted, and is no unhandled rejection. If it has one, somebody waits, and the node sends sooner.
 
-import type { Config, Millis } from '../../../core/index.ts'
+import { type Config, HearsayError, type Millis } from '../../../core/index.ts'
 import type { Logger } from '../../api/node-api.ts'
 import type { Clock } from '../clock.ts'
 import { Emitter } from '../emitter.ts'
@@ -16,6 +16,11 @@ const WAIT_PROBES = 30
 /** The default limit of a wait for living members. It outlasts the detection of a failure, which ends the wait. */
 export function livingWaitMs({ probeIntervalMs }: Config): Millis {
   return Math.max(WAIT_MS, WAIT_PROBES * probeIntervalMs)
+}
+
+/** The error of an effect that too few members have confirmed. */
+export function unconfirmed(text: string): HearsayError {
+  return new HearsayError('HEARSAY_TIMEOUT', text, { reason: 'unconfirmed' })
 }
 
 /** `await` and the combinators call `then` of a subclass, as `catch` and `finally` do. */

@@ -1,10 +1,11 @@
 // Sends events to all members, and passes received ones on to the application. Events that fit no
 // packet are announced by a small one, and fetched.
 
-import type { Notice } from '../../../core/index.ts'
+import type { Command, Config, Notice, Outcome } from '../../../core/index.ts'
 import { TOPIC_EVENT } from '../../../core/index.ts'
 import type { Logger } from '../../api/node-api.ts'
-import { type Commands, errorFor, type OutcomeOf } from '../../base/async/commands.ts'
+import { type Commands, errorFor } from '../../base/async/commands.ts'
+import { type EffectCalls, livingWaitMs, unconfirmed } from '../../base/async/effect-calls.ts'
 import { CallTable } from '../../base/call-table.ts'
 import type { Clock } from '../../base/clock.ts'
 import type { Part } from '../../base/part.ts'
@@ -27,6 +28,8 @@ export interface BroadcastingParts {
   readonly large: LargeEvents
   readonly commands: Commands
   readonly gate: JoinGate
+  readonly config: Config
+  readonly effects: EffectCalls
   readonly hub: Hub
   readonly limits: NodeLimits
   readonly reader: Reader
@@ -41,6 +44,8 @@ export interface Told {
   readonly name: string
   readonly payload: Uint8Array
   readonly coalesce: boolean
+  /** Whether the call waits for a second member. */
+  readonly waits: boolean
 }
 
 export class Broadcasting implements Part {
@@ -49,7 +54,7 @@ export class Broadcasting implements Part {
   readonly #delayed = new Set<() => void>()
   /** Events without a payload that are not reported yet. */
   #missed = 0
-  /** Calls that have not given their event to the core yet. */
+  /** Calls whose events may be on this node alone. */
   #calls = 0
   readonly #open: CallTable
   /** A burst shares one error, as in `CallTable`. */
@@ -61,7 +66,7 @@ export class Broadcasting implements Part {
     parts.large.missed.on((count) => this.#noteMissed(count))
   }
 
-  /** Resolves when the event is on its way. */
+  /** Resolves when a second member holds the event, or else when it is on its way. */
   async broadcast(event: Told): Promise<{ readonly id: string }> {
     this.#open.enter()
     this.#calls++
@@ -86,6 +91,10 @@ export class Broadcasting implements Part {
     return { events: this.#calls + this.#parts.large.drain() }
   }
 
+  memberChanged(): void {
+    this.#parts.large.copies.memberChanged()
+  }
+
   close(why: Error): void {
     this.#parts.large.close(why)
   }
@@ -101,27 +110,50 @@ export class Broadcasting implements Part {
   }
 
   async #send(event: Told): Promise<{ readonly id: string }> {
-    const command = { kind: 'broadcast', ...event } as const
+    const command = this.#commandOf(event)
     const outcome = await this.#parts.commands.outcome(command)
     this.#refusal =
       outcome.kind === 'full' ? (this.#refusal ?? errorFor(outcome, command)) : undefined
-    if (outcome.kind === 'event') return { id: eventIdText(outcome.event) }
     if (this.#refusal !== undefined) {
       this.#parts.limits.faults?.count('queue', 'events')
       throw this.#refusal
     }
-    if (outcome.kind !== 'too-large' || this.#parts.isBesideSerf) throw errorFor(outcome, command)
+    if (outcome.kind !== 'too-large' || this.#parts.isBesideSerf)
+      return this.#resultOf(outcome, command)
     const sizeBytes = event.payload.length
     if (sizeBytes <= PAYLOAD_BYTES_MAX) return await this.#announce(event)
     throw errorFor({ kind: 'too-large', sizeBytes, maxBytes: PAYLOAD_BYTES_MAX }, command)
   }
 
   async #announce(event: Told): Promise<{ readonly id: string }> {
-    const { commands } = this.#parts
-    const payload = await this.#parts.large.announce(event)
-    const command = { kind: 'broadcast', name: LARGE_EVENT, payload, coalesce: false } as const
-    const told: OutcomeOf<'event'> = await commands.ask(command, 'event')
-    return { id: eventIdText(told.event) }
+    const { commands, config, large } = this.#parts
+    const payload = await large.announce(event)
+    const command = this.#commandOf({ ...event, name: LARGE_EVENT, payload, coalesce: false })
+    const [isHeld, result] = await Promise.all([
+      !event.waits || large.awaitCopy(payload, livingWaitMs(config)),
+      commands.outcome(command).then((outcome) => this.#resultOf(outcome, command)),
+    ])
+    if (!isHeld) throw this.#unconfirmed('fetched its payload', 'TCP between the members')
+    return result
+  }
+
+  #commandOf({ name, payload, coalesce, waits }: Told): Command {
+    const { config, effects } = this.#parts
+    const acks = waits ? { timeoutMs: livingWaitMs(config), isInTurn: effects.isInTurn } : undefined
+    return { kind: 'broadcast', name, payload, coalesce, acks }
+  }
+
+  #resultOf(outcome: Outcome, command: Command): { readonly id: string } {
+    if (outcome.kind === 'event') return { id: eventIdText(outcome.event) }
+    if (outcome.kind === 'timeout') throw this.#unconfirmed('confirmed it', 'hearsay doctor')
+    throw errorFor(outcome, command)
+  }
+
+  #unconfirmed(what: string, where: string): Error {
+    const ms = livingWaitMs(this.#parts.config)
+    return unconfirmed(
+      `no member has ${what} within ${ms} ms, but it may still arrive; check ${where}`,
+    )
   }
 
   /** Passes an event on to the application. */

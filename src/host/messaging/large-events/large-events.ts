@@ -6,6 +6,7 @@
 // leaving node hands its recent payloads over. A receiver that is leaving too says so, and the next
 // member is asked.
 
+import type { Millis } from '../../../core/index.ts'
 import type { Message } from '../../api/messages-api.ts'
 import type { Settle } from '../../base/async/waiting.ts'
 import { COST_BYTES } from '../../base/budget.ts'
@@ -13,6 +14,7 @@ import type { Alarm } from '../../base/clock.ts'
 import { Emitter } from '../../base/emitter.ts'
 import { payloadBytes, payloadText } from '../../base/payload.ts'
 import { QueueSize } from '../../network/links/limits.ts'
+import { PayloadCopies } from './payload-copies.ts'
 import { PayloadFetcher, type PayloadFetcherParts } from './payload-fetcher.ts'
 import { handOver } from './payload-hand-over.ts'
 import { decodeIds, encodeIds, HOLDS, ID_LENGTH, idSource, KEEP } from './payload-requests.ts'
@@ -29,10 +31,14 @@ export interface LargeEvent {
   readonly payload: Uint8Array
 }
 
-export type LargeEventsParts = Omit<PayloadFetcherParts, 'get' | 'onFetched' | 'onMissed'>
+export type LargeEventsParts = Omit<
+  PayloadFetcherParts,
+  'get' | 'onCopy' | 'onFetched' | 'onMissed'
+>
 
 export class LargeEvents {
   readonly fetcher: PayloadFetcher
+  readonly copies: PayloadCopies
   /** The payloads of so many announced events did not come. */
   readonly missed = new Emitter<[count: number]>()
   readonly #parts: LargeEventsParts
@@ -55,8 +61,10 @@ export class LargeEvents {
     this.#parts = parts
     this.#own = new PayloadStore(clock, limits.payloadBytes)
     this.#fetched = new PayloadStore(clock, limits.payloadBytes)
+    this.copies = new PayloadCopies(parts)
     this.fetcher = new PayloadFetcher({
       ...parts,
+      onCopy: this.copies.noteCopy,
       onMissed: this.missed.emit,
       get: (id) => this.#get(id),
       onFetched: (id, payload) => {
@@ -85,6 +93,11 @@ export class LargeEvents {
       this.#waiting.add({ name, payload, resolve, reject })
       if (this.#waiting.size === 1) this.#storeWaiting()
     })
+  }
+
+  /** Resolves with whether a second member holds the payload that a small event announces, if there is one. */
+  awaitCopy(announced: Uint8Array, timeoutMs: Millis): Promise<boolean> {
+    return this.copies.awaitCopy(payloadText(announced).slice(0, ID_LENGTH), timeoutMs)
   }
 
   /** Calls `deliver` with the event that a small one announces. The members `from` are likely to hold it. */
@@ -132,6 +145,7 @@ export class LargeEvents {
     this.#alarm.clear()
     for (const { reject } of this.#waiting) reject(error)
     this.#waiting.clear()
+    this.copies.close(error)
     for (const part of [this.fetcher, this.#own, this.#fetched]) part.close()
   }
 

@@ -37,6 +37,8 @@ export interface PayloadKind {
   readonly isControl: boolean
   /** Returns the same array for an id each time. */
   readonly get: (id: string) => Uint8Array | undefined
+  /** Called before a copy goes to a member. */
+  readonly onCopy?: (id: string, member: string) => void
   /** A fetch of this node that members may wait for without a referral. */
   readonly coming?: (id: string) => Promise<unknown> | undefined
 }
@@ -105,7 +107,7 @@ export class PayloadExchange {
   /** Returns a payload for a member that follows no referral. */
   async copyFor(member: string, id: string): Promise<Uint8Array> {
     await this.#kind.coming?.(id)
-    return this.#noteCopy(this.#held(id), member)
+    return this.#noteCopy(id, this.#held(id), member)
   }
 
   /** Half of the copies are left for members that reach no relay. A small cluster needs no relays. */
@@ -123,7 +125,7 @@ export class PayloadExchange {
     const relays = this.#relaysByPayload.get(payload) ?? []
     const copies = relays.length + (this.#leafCopiesByPayload.get(payload) ?? 0)
     const isSpent = relays.length > 0 && copies >= this.#relaysMax
-    if (!isSpent || relays.includes(from)) return this.#noteCopy(payload, from)
+    if (!isSpent || relays.includes(from)) return this.#noteCopy(id, payload, from)
     // Each referral begins with another relay, which balances the tree.
     relays.push(...relays.splice(0, 1))
     return encodeReferral(id, relays)
@@ -135,7 +137,8 @@ export class PayloadExchange {
     return payload
   }
 
-  #noteCopy(payload: Uint8Array, member: string): Uint8Array {
+  #noteCopy(id: string, payload: Uint8Array, member: string): Uint8Array {
+    this.#kind.onCopy?.(id, member)
     if (this.#parts.links.isLeaf(member)) {
       this.#leafCopiesByPayload.set(payload, (this.#leafCopiesByPayload.get(payload) ?? 0) + 1)
       return payload

@@ -30,6 +30,7 @@ const SEARCH_GROWTH = 1.2
 export interface PayloadFetcherParts extends PayloadExchangeParts {
   readonly get: (id: string) => Uint8Array | undefined
   readonly onFetched: (id: string, payload: Uint8Array) => void
+  readonly onCopy: (id: string, member: string) => void
   /** Called with the number of announced events whose payloads did not come. */
   readonly onMissed: (count: number) => void
 }
@@ -76,6 +77,7 @@ export class PayloadFetcher implements Part {
       timeoutMs: FETCH_MS,
       isControl: false,
       get: parts.get,
+      onCopy: parts.onCopy,
       coming: (id) => this.#coming(id),
     })
     parts.requests.onFetch(FETCH, ({ from, text }) => this.#exchange.copyFor(from, text))

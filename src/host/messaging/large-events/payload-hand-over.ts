@@ -53,7 +53,7 @@ async function askToKeep(
   { ids, signal }: { readonly ids: readonly string[]; readonly signal: AbortSignal },
 ): Promise<'kept' | 'leaves' | 'failed'> {
   try {
-    const { text } = await requests.ask(name, KEEP, encodeIds(ids), { signal })
+    const { text } = await requests.ask(name, KEEP, encodeIds(ids), { signal, isControl: true })
     return text === 'true' ? 'kept' : 'leaves'
   } catch (error) {
     return reasonOf(error) === 'gone' ? 'leaves' : 'failed'

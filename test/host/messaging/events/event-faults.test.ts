@@ -63,7 +63,7 @@ test('a reader of user events gets a gap when a payload has not come for 30 s', 
     .events({ kinds: ['user'] })
     .next()
   cluster.block('tcp', ['n2'])
-  await cluster.node('n1').broadcast('x', new Uint8Array(1000))
+  await cluster.node('n1').broadcast('x', new Uint8Array(1000), { acks: 1 })
   expect((await cluster.complete(next, { withinMs: 36_000 })).value).toMatchObject({
     kind: 'gap',
     missed: 1,

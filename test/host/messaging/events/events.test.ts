@@ -20,7 +20,7 @@ function listen(nodes: readonly Node[]): ReadonlyMap<string, string[]> {
 /** Broadcasts `count` events in a loop and returns their texts. */
 async function burst(node: Node, count: number): Promise<readonly string[]> {
   const texts = Array.from({ length: count }, (_, i) => `${node.name}-${i}`)
-  for (const text of texts) await node.broadcast('said', text)
+  for (const text of texts) await node.broadcast('said', text, { acks: 1 })
   return texts
 }
 

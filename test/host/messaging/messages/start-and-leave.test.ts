@@ -87,10 +87,10 @@ describe('a node that leaves', () => {
       .channel('x')
       .send('n1', '')
       .catch(({ code }) => code)
-    void node.broadcast('large', new Uint8Array(5000))
+    void node.broadcast('large', new Uint8Array(5000), { acks: 1 })
     await cluster.complete(node.leave({ timeoutMs: 1000, onUnfinished }), { withinMs: 1020 })
-    // The hand-over of the payload is a request, and so a message too.
-    const left = { handlers: 1, requests: 1, messages: 2, events: 1 }
+    // The hand-over of the payload is a request.
+    const left = { handlers: 1, requests: 1, messages: 1, events: 1 }
     expect(onUnfinished.mock.calls).toEqual([[left]])
     expect(logger.warn).toHaveBeenCalledWith(
       expect.objectContaining(left),

@@ -97,10 +97,10 @@ test('a test can await a broadcast behind a subscribe without running the cluste
   expect(hear).toHaveBeenCalledOnce()
 })
 
-test('a broadcast behind a subscribe resolves if its node closes at once', async () => {
+test('a broadcast with acks: 1 behind a subscribe resolves if its node closes at once', async () => {
   await using rig = await rigOf(3)
   const subscribing = topic(rig.asker, 'reply').subscribe(() => {})
-  const calls = [broadcast(rig.asker, 'reply'), subscribing, rig.asker.close()]
+  const calls = [rig.asker.broadcast('reply', '', { acks: 1 }), subscribing, rig.asker.close()]
   const [event] = await rig.cluster.complete(Promise.all(calls))
   expect(event).toEqual({ id: expect.any(String) })
 })

@@ -55,13 +55,13 @@ test('a member with turns of 100 ms avoids a broken path within 1.5 s', async ()
   expect(answers.map(({ from }) => from)).not.toContain('n2')
 })
 
-test('a stream of events costs about two packets a member, also while all are behind', async () => {
+test('a stream of events costs about two packets a member and two receipts, also while all are behind', async () => {
   await using cluster = await quiet(12)
   const send = (at: number) => cluster.nodes[at % 3]?.broadcast('news', String(at))
   await costOf(cluster, 'packets_sent_total', send)
-  expect(await costOf(cluster, 'packets_sent_total', send)).toBeLessThan(2.3 * 12)
+  expect(await costOf(cluster, 'packets_sent_total', send)).toBeLessThan(2.3 * 12 + 2)
   await slowDown(cluster, 250)
-  expect(await costOf(cluster, 'packets_sent_total', send)).toBeLessThan(2.3 * 12)
+  expect(await costOf(cluster, 'packets_sent_total', send)).toBeLessThan(2.3 * 12 + 2)
 })
 
 test('a paused member gets few offers of the writes that it has not confirmed', async () => {

@@ -1,0 +1,134 @@
+// Completes a broadcast once a second member holds its event. The event says that its author waits. The
+// author's two neighbours on the ring are among its first receivers, and each answers with a receipt. So
+// the author sends nothing more, and no single member can delay it.
+//
+// Without a receipt in time, the author sends the events to random members, first in packets and then by
+// TCP, which also passes a path that drops large packets. Members before `RECEIPTS_VERSION` send no
+// receipts, so it asks them for its own events: a copy that comes back is proof as well.
+//
+// A wait ends once: with such proof, when no member is left that could give it, or at its time limit.
+
+import type { CommandId, EventAcks, EventId, Millis, Outcome } from '../contract/io.ts'
+import { RECEIPTS_VERSION } from '../contract/meta.ts'
+import { done, setTimer } from '../kernel/port/parts.ts'
+import { sendBytes } from '../kernel/port/questions.ts'
+import type { Member } from '../kernel/swim/member.ts'
+import { encodeReceipt, encodeRequest, type SeqRange } from '../wire/event-messages.ts'
+import { canRepair, eventRoom } from './event-digests.ts'
+import type { EventParts } from './event-parts.ts'
+import { sendRepair } from './event-repairs.ts'
+import type { EventFeed } from './log/event-feed.ts'
+import { NumberSet } from './log/number-set.ts'
+
+/** The time for a receipt, beside the round trip and the delays of a busy node. */
+const RECEIPT_MS = 250
+const RTT_MS_MAX = 1000
+/** The time until members that send no receipts are asked. */
+const SPREAD_MS = 1
+const MEMBERS_ASKED = 2
+const RANGES_MAX = 8
+
+// ---- the author -------------------------------------------------------------------------------
+
+/** Whether some member could confirm an event of this node now. */
+export function canBeConfirmed(parts: EventParts): boolean {
+  const { config, members } = parts
+  if (config.strict || !members.self.hearsay) return false
+  for (const member of members.fromSelf()) if (canRepair(parts, member)) return true
+  return false
+}
+
+/** Completes the command of an event that this node has just written, once a second member holds it. */
+export function awaitReceipt(parts: EventParts, id: CommandId, event: EventId, acks: EventAcks) {
+  const { events, now } = parts
+  const untilMs = now + acks.timeoutMs
+  events.unconfirmed.add({ id, event, seq: events.broadcasts?.last ?? 0, sinceMs: now, untilMs })
+  if (events.unconfirmed.size > 1) return
+  const sendsReceipts = ({ version }: Member) => version >= RECEIPTS_VERSION
+  expectCheck(parts, now + (neighboursOf(parts).some(sendsReceipts) ? RECEIPT_MS : SPREAD_MS))
+}
+
+/** Completes the broadcasts with these numbers. */
+export function noteHeld(parts: EventParts, ranges: readonly SeqRange[]): void {
+  for (const { id, event } of parts.events.unconfirmed.takeHeld(ranges, parts.now))
+    done(parts, id, { kind: 'event', event })
+  if (parts.events.unconfirmed.size === 0) parts.timers.clear('confirm')
+}
+
+/** Completes the broadcasts that no member can confirm. Beside other programs, they must have been sent. */
+export function endWithoutReceipt(parts: EventParts): void {
+  const { events, members } = parts
+  if (events.unconfirmed.size === 0 || canBeConfirmed(parts)) return
+  const hasReaders = members.hasPeers && parts.config.application === 'serf'
+  const to = hasReaders ? (events.broadcasts?.sentSeq ?? 0) : Number.POSITIVE_INFINITY
+  noteHeld(parts, [{ from: 1, to }])
+}
+
+function expectCheck(parts: EventParts, atMs: Millis): void {
+  setTimer(parts, 'confirm', atMs, () => check(parts))
+}
+
+const TIMEOUT: Outcome = { kind: 'timeout' }
+
+function check(parts: EventParts): void {
+  const { events, now } = parts
+  const { unconfirmed } = events
+  for (const { id } of unconfirmed.takeLate(now)) done(parts, id, TIMEOUT)
+  if (unconfirmed.size === 0) return
+  const near = neighboursOf(parts)
+  const rttMs = Math.max(0, ...near.map((one) => one.rttMs ?? 0))
+  const patienceMs = RECEIPT_MS + Math.min(rttMs, RTT_MS_MAX) + parts.awareness.graceMs(now)
+  const hasReceipts = near.some(({ version }) => version >= RECEIPTS_VERSION)
+  const dueMs = unconfirmed.waitsSinceMs + (hasReceipts ? patienceMs : SPREAD_MS)
+  if (now < dueMs) return expectCheck(parts, dueMs)
+  askMembers(parts)
+  expectCheck(parts, now + patienceMs)
+}
+
+function askMembers(parts: EventParts): void {
+  const { events, members } = parts
+  const { broadcasts: feed, unconfirmed } = events
+  if (feed === undefined || !canBeConfirmed(parts)) return
+  const sent = new NumberSet()
+  // Beside Serf agents, members must not get an event before gossip has sent it.
+  for (const seq of unconfirmed.numbers) if (seq <= feed.sentSeq) sent.add(seq)
+  const { author, generation } = feed
+  const missing = sent.ranges.slice(0, RANGES_MAX)
+  if (missing.length === 0) return
+  const items = [{ author, generation, withinMs: Number.MAX_SAFE_INTEGER, missing }]
+  const byTcp = unconfirmed.tries++ > 0
+  const request = encodeRequest(items, eventRoom(parts), { byTcp })
+  const chosen = members.pick(MEMBERS_ASKED, (one) => canRepair(parts, one))
+  for (const member of chosen) {
+    sendRepair(parts, { items, ...(byTcp && { byTcp }) }, member)
+    if (request && member.version < RECEIPTS_VERSION) sendBytes(parts, member, request)
+  }
+}
+
+// ---- the receivers ----------------------------------------------------------------------------
+
+/** Sends receipts for the events of this step whose authors wait, and are our neighbours. */
+export function sendOwedReceipts(parts: EventParts): void {
+  const { owedReceipts } = parts.events
+  if (owedReceipts.size === 0) return
+  for (const [feed, isAsked] of owedReceipts) {
+    const author = parts.members.find(feed.author)
+    // A leaving member would not outlive the author.
+    if (author === undefined || !canRepair(parts, author) || parts.membership.leaving) continue
+    if (isAsked || neighboursOf(parts, author).includes(author)) sendReceipt(parts, feed, author)
+  }
+  owedReceipts.clear()
+}
+
+function sendReceipt(parts: EventParts, feed: EventFeed, to: Member): void {
+  const { author, generation } = feed
+  sendBytes(parts, to, encodeReceipt({ author, generation, held: feed.lastRanges(RANGES_MAX) }))
+}
+
+/** The living neighbours on the ring. Workers that only dial out hang beside it, except for `author`. */
+function neighboursOf(parts: EventParts, author?: Member): readonly Member[] {
+  const { isLeaf } = parts.members.self
+  return parts.members.neighbours(
+    (one) => one === author || (one.hearsay && one.status === 'alive' && (isLeaf || !one.isLeaf)),
+  )
+}
