@@ -102,6 +102,8 @@ class Hearsay implements Node {
   readonly #given: NodeParts
   readonly #parts: Assembly
   readonly #runtime: Runtime
+  /** A call of `leave` has ended, and has reported any loss. */
+  #hasLeft = false
 
   constructor(given: NodeParts, parts: Assembly, runtime: Runtime) {
     const { clock, commands, config, hub, limits, logger, messenger, reader, transport } = parts
@@ -303,10 +305,16 @@ class Hearsay implements Node {
     checkOptions('leave', waiting)
     const { signal, timeoutMs, onUnfinished } = waiting
     if (onUnfinished !== undefined) checkFunction('onUnfinished', onUnfinished)
-    const leaving = this.#runtime.leave(timeoutMs).then((unfinished) => {
+    const isOver = this.#hasLeft
+    const leaving = this.#runtime.leave(timeoutMs).then((left) => {
+      this.#hasLeft = true
+      if (left === undefined) return
       const report = (error: unknown) => this[REPORT_ERROR](error, 'onUnfinished')
-      if (unfinished !== undefined) catchRejection(onUnfinished?.(unfinished), report)
+      if (onUnfinished !== undefined) catchRejection(onUnfinished(left.unfinished), report)
+      else if (left.loss !== undefined && !isOver) throw left.loss
     })
+    // With a signal that has aborted already, the wait adds no handler.
+    leaving.catch(() => {})
     await wait({
       clock: this.#given.clock,
       waiting: { signal },

@@ -17,6 +17,7 @@ import type { Config, Millis, Reads } from '../core/index.ts'
 import type { Logger } from './api/node-api.ts'
 import type { Unfinished } from './api/waiting-api.ts'
 import type { Commands } from './base/async/commands.ts'
+import { unconfirmed } from './base/async/effect-calls.ts'
 import { OpenListeners } from './base/async/open-listeners.ts'
 import { nextIteration, pause, waitAtMost } from './base/async/waiting.ts'
 import type { Clock } from './base/clock.ts'
@@ -73,6 +74,12 @@ interface Leaving extends LeavingParts, LeaveLimits {
   readonly listeners: OpenListeners
 }
 
+export interface Leftover {
+  readonly unfinished: Unfinished
+  /** Given if it includes data that no other member has. */
+  readonly loss: Error | undefined
+}
+
 /** The waits of a state, in their order; undefined where there is nothing to wait for. */
 type Waits = Generator<Promise<unknown> | undefined, void>
 
@@ -80,7 +87,7 @@ type Waits = Generator<Promise<unknown> | undefined, void>
 export async function leaveCluster(
   parts: LeavingParts,
   timeoutMs: Millis,
-): Promise<Unfinished | undefined> {
+): Promise<Leftover | undefined> {
   const { clock, config, signal } = parts
   const endMs = clock.now() + timeoutMs
   const workEndMs = endMs - Math.min(timeoutMs / 2, Math.max(ANNOUNCE_MS, config.probeTimeoutMs))
@@ -217,7 +224,7 @@ function isNone(unfinished: Unfinished): boolean {
   return Object.values(unfinished).every((number) => number === 0)
 }
 
-function report(leaving: Leaving): Unfinished | undefined {
+function report(leaving: Leaving): Leftover | undefined {
   const { machine, timeoutMs } = leaving
   const writes = machine.unconfirmedWrites
   const calls = leaving.messenger.unfinished()
@@ -232,5 +239,21 @@ function report(leaving: Leaving): Unfinished | undefined {
   const text =
     'this node leaves with unfinished work; stop new work before leave(), or raise leaveTimeoutMs'
   leaving.logger.warn({ ...unfinished, timeoutMs }, text)
-  return unfinished
+  return { unfinished, loss: lossOf(leaving, unfinished) }
+}
+
+/**
+ * The error if data ends with the node. Handlers, requests and jobs have their own callers and successors,
+ * and a majority of the voters has the keys of jobs.
+ */
+function lossOf(leaving: Leaving, { writes = 0, messages }: Unfinished): Error | undefined {
+  const events = leaving.broadcasting.unconfirmed + leaving.machine.unsent
+  const lost = Object.entries({ writes, events, messages }).flatMap(([what, count]) =>
+    count > 0 ? `${what}: ${count}` : [],
+  )
+  if (leaving.coordination.counts.kept.handOver.isUnconfirmed) lost.push('counts of rate limits')
+  if (lost.length === 0) return undefined
+  return unconfirmed(
+    `leave: this node has closed with work that no member has confirmed (${lost.join(', ')}); look for a blocked or unreachable member, or raise leaveTimeoutMs`,
+  )
 }

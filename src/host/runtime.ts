@@ -3,13 +3,12 @@
 // methods for applications.
 
 import { HearsayError, type Millis } from '../core/index.ts'
-import type { Unfinished } from './api/waiting-api.ts'
 import type { Assembly } from './assembly.ts'
 import { ENDED, onAbort } from './base/async/on-abort.ts'
 import { OpenListeners } from './base/async/open-listeners.ts'
 import { Deadlines } from './base/deadline.ts'
 import { codeOf, isError, messageOf } from './base/thrown.ts'
-import { type LeavingParts, leaveCluster } from './leaving.ts'
+import { type LeavingParts, type Leftover, leaveCluster } from './leaving.ts'
 import { passNotice, repeatJoins } from './notices.ts'
 
 export class Runtime {
@@ -19,7 +18,7 @@ export class Runtime {
   readonly closed: Promise<Error | undefined>
   #resolveClosed: (error: Error | undefined) => void = () => {}
   #ignoreSignal: (() => void) | undefined
-  #leaving: Promise<Unfinished | undefined> | undefined
+  #leaving: Promise<Leftover | undefined> | undefined
   #closing: Promise<void> | undefined
   /** Why the last member could not store its last changes. */
   #unstored: Error | undefined
@@ -95,7 +94,7 @@ export class Runtime {
   // ---- ending -------------------------------------------------------------------------
 
   /** Leaves the cluster once, even if called again, then closes the node. */
-  leave(timeoutMs: Millis = this.#parts.leaveTimeoutMs): Promise<Unfinished | undefined> {
+  leave(timeoutMs: Millis = this.#parts.leaveTimeoutMs): Promise<Leftover | undefined> {
     OpenListeners.of(this.#parts.clock).leaveCalls++
     this.#leaving ??= this.#leaveAndClose(timeoutMs)
     return this.#leaving
@@ -110,7 +109,7 @@ export class Runtime {
     return this.#end(undefined)
   }
 
-  async #leaveAndClose(timeoutMs: Millis): Promise<Unfinished | undefined> {
+  async #leaveAndClose(timeoutMs: Millis): Promise<Leftover | undefined> {
     const { inOrder, tunnels } = this.#parts
     const parts: LeavingParts = {
       ...this.#parts,

@@ -381,8 +381,9 @@ export interface Node extends AsyncDisposable, NodeMessages, NodeOnce, NodeOwner
    * Aborts the signals of jobs and singletons, and begins no further ones. Waits for running handlers, then aborts the
    * signals of locks, and waits for jobs and critical sections; all these can still lock, write, publish and ask. Passes on
    * waiting messages, events and writes, announces that the node leaves, then closes it. Takes at most `timeoutMs`, by
-   * default the option `leaveTimeoutMs`, and the last write to a data folder. Then it resolves, and logs a warning with
-   * the work that it could not finish. A second call waits for the first. It may also be the listener of a signal itself.
+   * default the option `leaveTimeoutMs`, and the last write to a data folder. It logs the work that it could not
+   * finish. If that includes writes, events, messages or counts, it rejects with `HEARSAY_TIMEOUT`, after the node has closed.
+   * A second call waits for the first. It may also be the listener of a signal itself.
    * @example
    * process.on('SIGTERM', () => node.leave().then(() => process.exit()))
    */

@@ -32,6 +32,6 @@ export interface Unfinished {
 
 /** The options of `leave`. */
 export interface LeaveOptions extends Waiting {
-  /** Called before `leave` resolves, if work was left. Default: none. */
+  /** Called if work was left. `leave` then resolves, even if data was lost. Default: none. */
   readonly onUnfinished?: ((unfinished: Unfinished) => void) | undefined
 }

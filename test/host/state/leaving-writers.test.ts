@@ -1,6 +1,7 @@
 // A writer that leaves passes its writes on to members that stay, or reports that it could not.
 
 import { expect, test, vi } from 'vitest'
+import type { Node } from '../../../src/index.ts'
 import { simCluster } from '../../../src/testing/index.ts'
 
 test('a large transfer reaches all members, though the writer has no time to serve each', async () => {
@@ -51,4 +52,57 @@ test('a leave reports the writes that no member has confirmed, but no leases', a
   await writer.state.map('m').set('lease', 1, { lease: true, acks: 1 })
   await cluster.complete(writer.leave({ onUnfinished }))
   expect(onUnfinished).toHaveBeenCalledWith(expect.objectContaining({ writes: 1 }))
+})
+
+test.each<[string, (node: Node) => unknown]>([
+  ['writes', (node) => node.state.map('m').set('k', 1)],
+  ['events', (node) => node.broadcast('news')],
+  ['messages', (node) => node.topic('t', { receipts: false }).publish('x')],
+])('a leave that loses %s rejects once, after the node has closed', async (what, call) => {
+  await using cluster = await simCluster({ nodes: 3, options: { logger: false } })
+  const [node, closed] = [cluster.node('n1'), vi.fn()]
+  await cluster.complete(
+    cluster
+      .node('n2')
+      .topic('t', { receipts: false })
+      .subscribe(() => {}),
+  )
+  cluster.partition(['n1'])
+  void call(node)
+  void node.closed.then(closed)
+  const error = await cluster.complete(node.leave({ timeoutMs: 1000 }).catch((why) => why))
+  expect(error).toMatchObject({
+    reason: 'unconfirmed',
+    message: expect.stringContaining(`(${what}: `),
+  })
+  expect(closed).toHaveBeenCalled()
+  await node.leave()
+})
+
+test.each([1, 2, 3, 4])(
+  'members that all leave at once lose nothing, with seed %i',
+  async (seed) => {
+    await using cluster = await simCluster({ nodes: 1 + seed, seed })
+    const topicOf = (node: Node) => node.topic('t', { receipts: false })
+    await cluster.complete(
+      Promise.all(cluster.nodes.map((node) => topicOf(node).subscribe(() => {}))),
+    )
+    const leaves = cluster.nodes.map((node) => {
+      void node.state.counter('c').add()
+      void node.broadcast('news', 'x'.repeat(seed % 2 === 0 ? 10 : 10_000))
+      void topicOf(node).publish('x')
+      return node.leave()
+    })
+    await cluster.complete(Promise.all(leaves))
+  },
+)
+
+test('a leave beside a blocked partner resolves if that has confirmed everything', async () => {
+  await using cluster = await simCluster({ nodes: 2, options: { logger: false } })
+  const node = cluster.node('n1')
+  await cluster.complete(node.lock('k', () => node.state.map('m').set('k', 1)))
+  await node.broadcast('large', 'x'.repeat(5000))
+  await cluster.run(1000)
+  cluster.freeze('n2', 20_000)
+  await cluster.complete(node.leave())
 })

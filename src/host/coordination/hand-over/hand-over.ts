@@ -24,7 +24,10 @@ import { ASK_MS, SETTLE_MS } from './times.ts'
 
 /** The part of a hand-over that its table may use. */
 export interface TableHandOver
-  extends Pick<HandOver, 'open' | 'use' | 'collectAgain' | 'isJoining' | 'isLeaving' | 'isLeaf'> {
+  extends Pick<
+    HandOver,
+    'open' | 'use' | 'collectAgain' | 'isJoining' | 'isLeaving' | 'isLeaf' | 'isUnconfirmed'
+  > {
   readonly membership: Pick<Membership, 'keeperOf' | 'confirmedOwner' | 'passOver' | 'meet'>
   readonly placement: Placement
   readonly rebalancer: Pick<Rebalancer, 'replicate' | 'sendNow' | 'markPlaced'>

@@ -86,6 +86,10 @@ export class Broadcasting implements Part {
     for (const send of this.#delayed) send()
   }
 
+  get unconfirmed(): number {
+    return this.#calls
+  }
+
   /** Drives the hand-over of a leaving node on. Returns how many events still depend on this node. */
   drain(): { readonly events: number } {
     return { events: this.#calls + this.#parts.large.drain() }
