@@ -2,7 +2,7 @@
 
 import type { Mutant, Patch } from './mutant.ts'
 
-type Row = Pick<Mutant, 'name' | 'defect' | 'aim'> & Patch
+type Row = Pick<Mutant, 'name' | 'defect' | 'aim' | 'situation'> & Patch
 
 const CALM: NonNullable<Mutant['situation']> = { workloads: ['causality'], faults: [] }
 
@@ -25,6 +25,8 @@ const rows: readonly Row[] = [
   },
   {
     name: 'release-has-no-marks',
+    // Among few members, all fetch a large write before it has resolved.
+    situation: { ...CALM, nodes: 12 },
     defect: 'releases a lock without the marks of its holder',
     aim: 'order',
     file: 'host/coordination/leases/caller/run.ts',
