@@ -50,9 +50,8 @@ export class FakeState {
     this.#slots = new FakeSlots(nowMs)
   }
 
-  /** The state as the member of this name has it. */
-  of(selfName: string): NodeState {
-    const reads = {
+  #reads() {
+    return {
       ...noState,
       slot: this.#slots.slot,
       map: this.#slots.map,
@@ -74,6 +73,11 @@ export class FakeState {
         return { ...noState.stats(), ...size, ...this.figures, laggards, waitingFor, gone }
       },
     }
+  }
+
+  /** The state as the member of this name has it. */
+  of(selfName: string): NodeState {
+    const reads = this.#reads()
     const faults = new Faults(realClock(), () => ({}))
     const keys = new StateOfNode({
       faults,
