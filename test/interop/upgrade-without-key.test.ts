@@ -30,6 +30,7 @@ class Agent {
     this.program = new Program(this.name, process.execPath, [
       ...[join(dist, 'agent/main.js'), 'agent', '--name', this.name, '--label', 'shop'],
       ...['--bind', HOST, '--join', HOST, '--http', this.#http, '--http-token-file', tokenFile],
+      ...(dist === TODAY ? ['--durability', 'none'] : []),
       ...flags,
     ])
     started.push(this)
