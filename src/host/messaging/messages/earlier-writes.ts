@@ -49,6 +49,8 @@ export class EarlierWrites {
   readonly #overdueByFeed = new BoundedMap<string, WriteMark>(OVERDUE_MAX)
   readonly #heldByAuthor = new Map<string, HeldEvent[]>()
   #heldEvents = 0
+  /** A wait has rejected, as each further one would at once. */
+  #isClosed = false
   #own: { readonly count: number; readonly message?: Parcel } = { count: 0 }
   #flushed: MarkScope | undefined
 
@@ -89,7 +91,9 @@ export class EarlierWrites {
   after(name: string, bytes: Uint8Array, from = name): Promise<unknown> | undefined {
     const lacking = decodeMarks(name, bytes).filter((mark) => this.#isAwaited(mark))
     if (lacking.length === 0) return undefined
-    return Promise.allSettled(lacking.map((mark) => this.#awaitOrReport(mark, from)))
+    return Promise.all(lacking.map((mark) => this.#awaitOrReport(mark, from))).catch(() => {
+      this.#isClosed = true
+    })
   }
 
   /** Passes an event on once its marks are here, and after the earlier events of its author. */
@@ -114,7 +118,7 @@ export class EarlierWrites {
     const held = this.#heldByAuthor.get(author) ?? []
     this.#heldByAuthor.delete(author)
     this.#heldEvents -= held.length
-    for (const event of held) this.passEvent(author, event)
+    if (!this.#isClosed) for (const event of held) this.passEvent(author, event)
   }
 
   /** Waits for the writes of a mark, which `from` is likely to have. Rejects only if the node closes. */

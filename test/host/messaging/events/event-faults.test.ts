@@ -69,3 +69,15 @@ test('a reader of user events gets a gap when a payload has not come for 30 s', 
     missed: 1,
   })
 })
+
+test('a node closes while it holds an event back for an earlier write', async () => {
+  await using cluster = await simCluster({ nodes: 2, options: { logger: false } })
+  const [source, received] = [cluster.node('n1'), [] as string[]]
+  cluster.node('n2').on('user', ({ name }) => void received.push(name))
+  cluster.block('tcp', ['n2'])
+  await source.state.map('m').set('k', 'x'.repeat(5000), { acks: 1 })
+  await source.broadcast('changed')
+  await cluster.node('n2').close()
+  await cluster.run(100)
+  expect(received).toEqual([])
+})
