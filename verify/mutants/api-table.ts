@@ -221,6 +221,15 @@ const rows: readonly Row[] = [
     replace: 'isOpen = true',
   },
   {
+    name: 'burst-is-overtaken',
+    situation: { workloads: ['topics'], faults: [] },
+    defect: 'numbers a large message before the burst that precedes it',
+    aim: 'order',
+    file: 'host/messaging/topics/publisher.ts',
+    find: 'this.endBurst()\n    const refusal',
+    replace: 'const refusal',
+  },
+  {
     name: 'one-gap-in-a-cut',
     situation: { workloads: ['events'], nodes: 2, faults: [['partition', 10_000, 70_000]] },
     defect: 'reports only the first gap while it is cut off',

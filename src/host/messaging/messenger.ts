@@ -13,6 +13,7 @@ import { Emitter } from '../base/emitter.ts'
 import { namedError } from '../base/named-error.ts'
 import type { MemberChange, Part } from '../base/part.ts'
 import { SlowMembers } from '../members/slow-members.ts'
+import type { Burst } from '../network/links/inbox.ts'
 import type { NodeLimits } from '../network/links/limits.ts'
 import type { LinkUser } from '../network/links/link-parts.ts'
 import type { Links } from '../network/links/links.ts'
@@ -146,6 +147,10 @@ export class Messenger implements NodeMessages, LinkUser, Part {
       default:
         return this.requests.receive(envelope, message)
     }
+  }
+
+  burstIn(bytes: Uint8Array, from: string): Burst | undefined {
+    return this.topics.burstIn(bytes, from)
   }
 
   isUrgent(bytes: Uint8Array, from: string): boolean {

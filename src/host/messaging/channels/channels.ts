@@ -21,8 +21,8 @@ import type { Activity } from '../../reports/activity/activity.ts'
 import type { Outbound } from '../messages/backlogs.ts'
 import { wireName } from '../messages/checks.ts'
 import { deliver, withNamedErrors } from '../messages/delivery.ts'
-import { borrowText, encodeEnvelope, KIND } from '../messages/envelope.ts'
-import { encodeHeaders } from '../messages/headers.ts'
+import { borrowText, KIND } from '../messages/envelope.ts'
+import { encodeHeaders, encodeMessage } from '../messages/headers.ts'
 import type { JoinGate } from '../messages/join-gate.ts'
 import type { ReceivedMessage } from '../messages/message.ts'
 import type { Sender } from '../messages/sender.ts'
@@ -186,26 +186,33 @@ export class Channels {
   }
 
   /** The bytes of a message, for any number of members. `roomBytes` stay free in front. */
-  encode(
+  encode(opened: Opened, message: unknown, options: MessageOptions, roomBytes = 0): Parcel {
+    const content = this.contentOf(opened, message, options)
+    return this.parcelOf(opened.name, encodeHeaders(options.headers), content, roomBytes)
+  }
+
+  /** Checks a message. Its content is not copied yet, and a text not encoded. */
+  contentOf(
     { name, format, hasReceipts }: Opened,
     message: unknown,
     options: MessageOptions,
-    roomBytes = 0,
-  ): Parcel {
+  ): Uint8Array | string {
     checkNames('send or publish', options)
     const typed = format?.encodeForAll(message, hasReceipts)
     if (typed !== undefined && this.#kind === KIND.topic && hasReceipts)
       for (const own of this.#hearersByName.get(name) ?? [])
         format?.checkForOwn(message, typed, own.format)
-    const content = typed ?? payloadView(message as Payload)
-    const headers = encodeHeaders(options.headers)
+    return typed ?? payloadView(message as Payload)
+  }
+
+  parcelOf(
+    name: string,
+    headers: Uint8Array | undefined,
+    content: Uint8Array | string,
+    roomBytes: number,
+  ): Parcel {
     const payload = typeof content === 'string' ? borrowText(content) : content
-    const parcel = encodeEnvelope(
-      { kind: this.#kind, name, payload },
-      roomBytes + (headers?.length ?? 0),
-    )
-    if (headers !== undefined) parcel.head.set(headers, roomBytes)
-    return parcel
+    return encodeMessage({ kind: this.#kind, name, payload }, headers, roomBytes)
   }
 
   async #sendAll(opened: Opened, message: unknown, options: MessageOptions): Promise<Delivery> {

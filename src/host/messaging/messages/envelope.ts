@@ -23,6 +23,8 @@ export const KIND = {
   overloaded: 17,
   /** The write marks of the sender, for the messages that follow. */
   marks: 18,
+  /** Several messages of one topic. */
+  burst: 19,
   /** A timed request with a route. */
   keyedRequest: 24,
   moved: 25,
@@ -83,6 +85,7 @@ const FORM: Readonly<Record<Kind, { readonly numbered: boolean; readonly named: 
   [KIND.failure]: { numbered: true, named: false },
   [KIND.error]: { numbered: true, named: false },
   [KIND.overloaded]: { numbered: true, named: false },
+  [KIND.burst]: { numbered: false, named: true },
   [KIND.topic]: { numbered: false, named: true },
   [KIND.subscriptions]: { numbered: false, named: false },
   [KIND.marks]: { numbered: false, named: false },
@@ -168,7 +171,7 @@ export function keptBytes(payload: Uint8Array): number {
 }
 
 /** The `slice` of a Buffer makes no copy. This one does, and a Buffer stays a Buffer. */
-function copyOf(bytes: Uint8Array, from: number, to?: number): Uint8Array {
+export function copyOf(bytes: Uint8Array, from: number, to?: number): Uint8Array {
   return Uint8Array.prototype.slice.call(bytes, from, to)
 }
 

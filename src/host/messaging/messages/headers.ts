@@ -5,7 +5,7 @@ import type { MessageHeaders } from '../../api/messages-api.ts'
 import { payloadBytes, payloadText } from '../../base/payload.ts'
 import { configError, isObject, show } from '../../base/texts.ts'
 import { HEADERS_BYTES_MAX, type Parcel } from '../../network/links/parcel.ts'
-import { HEADERS_KIND } from './envelope.ts'
+import { type Envelope, encodeEnvelope, HEADERS_KIND } from './envelope.ts'
 
 /** The kind, and the length of the headers. */
 const PREFIX_BYTES = 3
@@ -32,6 +32,17 @@ function checkHeaders(headers: unknown): asserts headers is MessageHeaders {
     if (value === undefined || typeof value === 'string') continue
     throw configError(`headers.${key}: a string expected, got ${show(value)}`)
   }
+}
+
+/** An envelope behind its encoded headers. `roomBytes` stay free in front. */
+export function encodeMessage(
+  envelope: Envelope,
+  headers: Uint8Array | undefined,
+  roomBytes: number,
+): Parcel {
+  const parcel = encodeEnvelope(envelope, roomBytes + (headers?.length ?? 0))
+  if (headers !== undefined) parcel.head.set(headers, roomBytes)
+  return parcel
 }
 
 export function withHeaders(headers: Uint8Array | undefined, message: Parcel): Parcel {

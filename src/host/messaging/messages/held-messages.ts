@@ -23,12 +23,12 @@ export class HeldMessages<Held extends { readonly message: Parcel }> {
 
   /** Returns the error that refuses the message, if there is no room. */
   add(held: Held): Error | undefined {
-    const refusal = this.#size.add(sizeOf(held.message))
+    const refusal = this.#size.add(sizeOf(held.message), held.message.count)
     if (refusal === undefined) this.#held.add(held)
     return refusal
   }
 
   remove(held: Held): void {
-    if (this.#held.delete(held)) this.#size.remove(sizeOf(held.message))
+    if (this.#held.delete(held)) this.#size.remove(sizeOf(held.message), held.message.count)
   }
 }

@@ -39,6 +39,8 @@ export class Sender {
   readonly holds = new Map<string, (message: Outbound, settle: Settle<void>) => void>()
   /** Lets new subscriptions go to a member before a message of the application does. */
   beforeSend: (to: string) => void = () => {}
+  /** Sends the published messages that are being collected, so that nothing overtakes them. */
+  endBurst: () => void = () => {}
   readonly #parts: SenderParts
   /** Kept from one message to the next. */
   #others: readonly string[] | undefined
@@ -77,6 +79,7 @@ export class Sender {
     const session = this.#parts.links.sessionWith(from)
     return {
       send: (message, settle, scope) => {
+        this.endBurst()
         this.beforeSend(from)
         session.send(message, settle, scope)
       },
@@ -86,6 +89,7 @@ export class Sender {
   /** Sends without a limit on the wait. */
   pass(to: string, message: Outbound, settle: Settle<void>): void {
     const { deliver, selfName } = this.#parts
+    if (to !== selfName) this.endBurst()
     this.beforeSend(to)
     const hold = this.holds.get(to)
     if (hold !== undefined) return hold(message, settle)
@@ -97,8 +101,9 @@ export class Sender {
 
   /** The same, ahead of the messages that wait while the member fetches a payload. */
   passAhead(to: string, message: Parcel, settle: Settle<void>, scope: Scope): void {
-    if (to === this.selfName) this.pass(to, message, settle)
-    else this.#parts.links.send(to, message, settle, scope)
+    if (to === this.selfName) return this.pass(to, message, settle)
+    this.endBurst()
+    this.#parts.links.send(to, message, settle, scope)
   }
 
   /** The living members that take messages, this node included. */

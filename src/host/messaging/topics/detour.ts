@@ -15,6 +15,7 @@ import { Deadline, NEVER } from '../../base/deadline.ts'
 import { type MessageLimits, QueueSize } from '../../network/links/limits.ts'
 import type { Links } from '../../network/links/links.ts'
 import { sizeOf } from '../../network/links/parcel.ts'
+import { singlesOf } from './burst.ts'
 import { Chain } from './chain.ts'
 import type { Peer } from './peer.ts'
 import type { Peers } from './peers.ts'
@@ -131,7 +132,9 @@ export class Detour {
       ages.push([topic, serial, Math.floor(nowMs - atMs), true])
     }
     if (!this.#tell(ages)) return
-    const sent = kept.filter(({ message }) => tree.offer(asSwitch(message)))
+    const sent = kept.filter(({ message }) =>
+      singlesOf(message).every((one) => tree.offer(asSwitch(one))),
+    )
     for (const publication of sent.reverse()) log.moveToTree(publication)
   }
 

@@ -108,6 +108,8 @@ export class Peers {
     const { publishers } = this.#parts
     const update = decodeUpdate(payload)
     if (update === undefined) return false
+    // Its list may release held messages, and a burst must not come between those.
+    this.#parts.sender.endBurst()
     publishers.receiveUpdate(from, update)
     this.of(from).receive(update)
     return true

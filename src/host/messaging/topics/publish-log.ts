@@ -20,6 +20,7 @@ export interface Progress {
 /** A message on the direct route. All its receivers share this object. */
 export interface Publication extends Linked<Publication> {
   readonly topic: string
+  /** Of a burst, that of its last message. */
   readonly serial: number
   readonly atMs: Millis
   /** The progress of its topic without it. */
@@ -58,18 +59,26 @@ export class PublishLog {
     return this.#serial > 0
   }
 
-  add(topic: string, byTree: boolean, nowMs: Millis): Sequence & Pick<Publication, 'before'> {
+  /** Numbers so many messages in a row, and returns the sequence of the first. */
+  add(
+    topic: string,
+    byTree: boolean,
+    nowMs: Millis,
+    count = 1,
+  ): Sequence & Pick<Publication, 'before'> {
     const known = this.#find(topic)
     const before = known ?? this.#forgottenBound
     const { direct, directMs, tree, treeMs } = known ?? NOTHING
-    const serial = ++this.#serial
+    const first = this.#serial + 1
+    this.#serial += count
+    const serial = this.#serial
     const progress = byTree
       ? { direct, directMs, tree: serial, treeMs: nowMs }
       : { direct: serial, directMs: nowMs, tree, treeMs }
     if (this.#newer.set(topic, progress).size === TOPICS_MAX) this.#rotate(nowMs)
     // Subscribers have given up an older message of the tree, and must not wait for it again.
     const isSwitch = byTree ? direct > tree : tree > direct && nowMs - treeMs < MISSING_MS
-    return { run: this.run, serial, previous: Math.max(direct, tree), isSwitch, before }
+    return { run: this.run, serial: first, previous: Math.max(direct, tree), isSwitch, before }
   }
 
   /** A direct message was sent again along the tree. Call this for the newest one first. */

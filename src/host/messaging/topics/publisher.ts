@@ -5,6 +5,10 @@
 // A message is checked, numbered, and then sent on one route. Invariant: a message that is refused for
 // all members gets no number, or subscribers would report a gap. The route may change between two
 // messages, and one route can overtake the other. The sequence header lets sequencer.ts restore their order.
+//
+// The first direct message without receipts goes at once. Further small ones of its topic are collected until the
+// present code has run, and go as a burst (burst.ts). They are numbered only then. Invariant: the burst ends
+// before anything else is numbered, sent or released, and before the route can change.
 
 import { HearsayError, type Millis } from '../../../core/index.ts'
 import type { Delivery, MessageOptions } from '../../api/messages-api.ts'
@@ -20,9 +24,11 @@ import { PAYLOAD_BYTES_MAX, type Parcel, sizeOf } from '../../network/links/parc
 import type { Activity } from '../../reports/activity/activity.ts'
 import type { Channels, Opened } from '../channels/channels.ts'
 import { deliver, type Ended, withNamedErrors } from '../messages/delivery.ts'
+import { encodeHeaders } from '../messages/headers.ts'
 import type { JoinGate } from '../messages/join-gate.ts'
 import type { Sender } from '../messages/sender.ts'
 import { BodyCopy } from './body-copy.ts'
+import { BURST_MESSAGES_MAX, BurstWriter } from './burst.ts'
 import type { Detour } from './detour.ts'
 import type { DirectRoute } from './direct-route.ts'
 import type { Peers } from './peers.ts'
@@ -38,8 +44,9 @@ const SAMPLE_MEMBERS = 8
 const SAMPLE_MESSAGES = 256
 const SAMPLE_MS = 10_000
 /** After so much, a call resolves in the next event loop iteration. A loop of calls would block the sockets. */
-const BURST_BYTES = 1_048_576
+const PAUSE_BYTES = 1_048_576
 const MESSAGE_COST_BYTES = 1024
+const BURSTS_IN_QUEUE_MIN = 16
 /** A batch must fit one payload. A larger message goes directly, and its receivers relay it. */
 const TREE_BYTES_MAX = PAYLOAD_BYTES_MAX - 1024
 
@@ -67,17 +74,35 @@ export interface PublisherParts {
 type TopicCounts = ReturnType<Activity['topics']['of']>
 
 export class Publisher {
-  /** Why this node publishes no more. */
-  closed: Error | undefined
   readonly #parts: PublisherParts
+  /** Why this node publishes no more. */
+  #closed: Error | undefined
+  /** The topic whose messages join the burst. */
+  #burstTopic: string | undefined
+  #burst: BurstWriter | undefined
+  #isEndPlanned = false
   #hasToldWitness = false
-  #burstBytes = 0
+  #unpausedBytes = 0
   #nextIteration: Promise<void> | undefined
   #unsampled = 0
   #sampledMs = Number.NEGATIVE_INFINITY
 
   constructor(parts: PublisherParts) {
     this.#parts = parts
+    parts.sender.endBurst = this.endBurst
+  }
+
+  readonly endBurst = (): void => {
+    const topic = this.#burstTopic
+    if (topic === undefined) return
+    this.#burstTopic = undefined
+    if (this.#burst?.count)
+      this.#sendDirectly(topic, this.#burst.take(topic), this.#parts.clock.now())
+  }
+
+  close(error: Error): void {
+    this.endBurst()
+    this.#closed = error
   }
 
   get isClusterSmall(): boolean {
@@ -112,20 +137,59 @@ export class Publisher {
     try {
       checkWaiting(options)
       throwIfAborted(options.signal)
-      const encoded = channels.encode(opened, value, options, SEQUENCE_BYTES)
-      const isOurs = encoded.body.length === 0 || typeof value === 'string'
-      const copy = isOurs ? undefined : new BodyCopy(encoded.body)
-      const message = copy === undefined ? encoded : { head: encoded.head, body: copy.bytes }
+      const content = channels.contentOf(opened, value, options)
+      const headers = encodeHeaders(options.headers)
       const nowMs = clock.now()
       counts = activity.topics.of(opened.name, nowMs)
       counts.published++
+      if (this.#joinsBurst(opened.name, headers, content)) return this.#resolved(content.length)
+      const encoded = channels.parcelOf(opened.name, headers, content, SEQUENCE_BYTES)
+      const isOurs = encoded.body.length === 0 || typeof value === 'string'
+      const copy = isOurs ? undefined : new BodyCopy(encoded.body)
+      const message = copy === undefined ? encoded : { head: encoded.head, body: copy.bytes }
       if (!gate.isOpen) return this.#sendAfterJoin(opened.name, message, options, counts)
       this.#send(opened.name, message, nowMs, copy)
-      return this.#endsBurst(message) ? this.#yield().then() : Promise.resolve()
+      return this.#resolved(sizeOf(message))
     } catch (error) {
       if (counts !== undefined) this.#countError(counts)
       return Promise.reject(namedError(error, 'publish', opened.name, options))
     }
+  }
+
+  #resolved(sizeBytes: number): Promise<void> {
+    return this.#mustPause(sizeBytes) ? this.#yield().then() : Promise.resolve()
+  }
+
+  #joinsBurst(
+    topic: string,
+    headers: Uint8Array | undefined,
+    content: Uint8Array | string,
+  ): boolean {
+    if (topic !== this.#burstTopic) return false
+    const { channels, limits, sender, selfName } = this.#parts
+    this.#burst ??= new BurstWriter()
+    const burst = this.#burst
+    if (!burst.add(headers, content)) return false
+    if (channels.hasListener(topic))
+      sender.pass(selfName, channels.parcelOf(topic, headers, content, 0), IGNORED)
+    // A queue takes or refuses a burst whole, so a burst is a small part of it.
+    const countMax = Math.min(BURST_MESSAGES_MAX, limits.waitingMessages / BURSTS_IN_QUEUE_MIN)
+    if (burst.hasRoom && burst.count < countMax) return true
+    this.endBurst()
+    this.#burstTopic = topic
+    return true
+  }
+
+  /** Call this before the first message is sent, so that its link writes the burst with it. */
+  #planEnd(): void {
+    if (this.#isEndPlanned) return
+    this.#isEndPlanned = true
+    void Promise.resolve().then(this.#endPlanned)
+  }
+
+  readonly #endPlanned = (): void => {
+    this.#isEndPlanned = false
+    this.endBurst()
   }
 
   async #sendAfterJoin(topic: string, message: Parcel, waiting: Waiting, counts: TopicCounts) {
@@ -136,7 +200,7 @@ export class Publisher {
       this.#countError(counts)
       throw namedError(error, 'publish', topic, waiting)
     }
-    if (this.#endsBurst(message)) await this.#yield()
+    if (this.#mustPause(sizeOf(message))) await this.#yield()
   }
 
   #countError(counts: TopicCounts): void {
@@ -145,15 +209,15 @@ export class Publisher {
   }
 
   /** Counts a message, and returns whether its caller must let the event loop run. */
-  #endsBurst(message: Parcel): boolean {
-    this.#burstBytes += MESSAGE_COST_BYTES + sizeOf(message)
-    return this.#burstBytes >= BURST_BYTES
+  #mustPause(sizeBytes: number): boolean {
+    this.#unpausedBytes += MESSAGE_COST_BYTES + sizeBytes
+    return this.#unpausedBytes >= PAUSE_BYTES
   }
 
   #yield(): Promise<void> {
     this.#nextIteration ??= new Promise((resolve) =>
       this.#parts.clock.soon(() => {
-        this.#burstBytes = 0
+        this.#unpausedBytes = 0
         this.#nextIteration = undefined
         resolve()
       }),
@@ -163,7 +227,8 @@ export class Publisher {
 
   #deliver(topic: string, message: Parcel, waiting: Waiting): Promise<Delivery> {
     const { channels, clock, detour, direct, peers, sender, selfName } = this.#parts
-    if (this.closed !== undefined) return Promise.reject(this.closed)
+    this.endBurst()
+    if (this.#closed !== undefined) return Promise.reject(this.#closed)
     const names = channels.hasListener(topic) ? [selfName] : []
     const unreachable = detour.unreachable()
     for (const peer of peers.living())
@@ -188,18 +253,17 @@ export class Publisher {
   }
 
   #send(topic: string, message: Parcel, nowMs: Millis, copy?: BodyCopy): void {
-    const { channels, detour, direct, peers, sender, selfName } = this.#parts
-    const refusal = this.closed ?? tooLarge('publish', message)
+    const { channels, sender, selfName } = this.#parts
+    this.endBurst()
+    const refusal = this.#closed ?? tooLarge('publish', message)
     if (refusal !== undefined) throw refusal
     const fitsTree = sizeOf(message) <= TREE_BYTES_MAX
     let publication: Publication | undefined
     if (fitsTree && this.#takesTree(topic)) this.#sendByTree(topic, message, nowMs)
     else {
-      const living = peers.living()
-      publication = this.#publication(topic, message, nowMs, copy)
-      if (fitsTree) detour.keep(publication)
-      for (const peer of living) direct.send(peer, publication, IGNORED)
-      detour.release(publication)
+      this.#planEnd()
+      publication = this.#sendDirectly(topic, message, nowMs, copy)
+      if (fitsTree) this.#burstTopic = topic
     }
     if (channels.hasListener(topic)) sender.pass(selfName, withoutSequence(message), IGNORED)
     publication?.copy?.release()
@@ -209,21 +273,31 @@ export class Publisher {
     this.#parts.tellWitness()
   }
 
+  #sendDirectly(topic: string, message: Parcel, nowMs: Millis, copy?: BodyCopy): Publication {
+    const { detour, direct, peers } = this.#parts
+    const living = peers.living()
+    const publication = this.#publication(topic, message, nowMs, copy)
+    if (sizeOf(message) <= TREE_BYTES_MAX) detour.keep(publication)
+    for (const peer of living) direct.send(peer, publication, IGNORED)
+    detour.release(publication)
+    return publication
+  }
+
   #publication(topic: string, whole: Parcel, atMs: Millis, bodyCopy?: BodyCopy): Publication {
     const { direct, log, roles } = this.#parts
+    const { count = 1 } = whole
     roles.announce('publishes')
-    const sequence = log.add(topic, false, atMs)
+    const sequence = log.add(topic, false, atMs, count)
     writeSequence(sequence, whole.head)
     const message = direct.spread(topic, whole)
     const copy = message.shorten === undefined ? bodyCopy : undefined
-    const { serial, before } = sequence
     return {
       topic,
-      serial,
+      serial: sequence.serial + count - 1,
       atMs,
       message,
       copy,
-      before,
+      before: sequence.before,
       holders: 1,
       earlier: undefined,
       later: undefined,

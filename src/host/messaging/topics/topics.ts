@@ -20,7 +20,9 @@ import { namedError } from '../../base/named-error.ts'
 import { checkNames } from '../../base/option-names.ts'
 import { nameText, payloadBytes } from '../../base/payload.ts'
 import { throwIfAborted } from '../../base/signals.ts'
+import type { Burst } from '../../network/links/inbox.ts'
 import type { Links } from '../../network/links/links.ts'
+import { NO_BYTES } from '../../network/links/parcel.ts'
 import type { SessionEnd } from '../../network/links/session.ts'
 import type { Verdict } from '../../network/links/verdict.ts'
 import type { Hear, Opened } from '../channels/channels.ts'
@@ -29,6 +31,7 @@ import { decodeHeaders, endOfHeaders } from '../messages/headers.ts'
 import { ReceivedMessage } from '../messages/message.ts'
 import { ANSWER_WITHIN_MS, type Requests } from '../requests/requests.ts'
 import { checkType } from '../schemas/format.ts'
+import { BurstReader } from './burst.ts'
 import { Detour } from './detour.ts'
 import { DirectRoute, type DirectRouteParts } from './direct-route.ts'
 import { Gaps, type GapsParts } from './gaps.ts'
@@ -180,6 +183,8 @@ export class Topics {
     if (sequence === undefined) return undefined
     const headers = decodeHeaders(bytes, SEQUENCE_BYTES)
     const envelope = decodeEnvelope(bytes, endOfHeaders(bytes, SEQUENCE_BYTES))
+    // The link has delivered its messages already.
+    if (envelope?.kind === KIND.burst) return true
     if (headers === undefined || envelope?.kind !== KIND.topic) return false
     if (!this.#parts.channels.hasListener(envelope.name)) return false
     const message = new ReceivedMessage(from, envelope.payload, headers)
@@ -191,6 +196,21 @@ export class Topics {
       byTree: sinceMs !== undefined,
       sinceMs,
     })
+  }
+
+  burstIn(bytes: Uint8Array, from: string): Burst | undefined {
+    const reader = BurstReader.of(bytes)
+    if (reader === undefined) return undefined
+    const { topic, count } = reader
+    const deliverNext = () => {
+      const { sequence, payload, headers: encoded = NO_BYTES } = reader.next()
+      const headers = decodeHeaders(encoded)
+      if (headers === undefined || !this.#parts.channels.hasListener(topic)) return
+      const message = new ReceivedMessage(from, payload, headers)
+      const run = this.#remotePublishers.runOf(from, sequence.run)
+      run.receive({ topic, message, sequence, byTree: false, sinceMs: undefined })
+    }
+    return { count, deliverNext }
   }
 
   hear(notice: Extract<Notice, { kind: 'topic-event' | 'topic-events-missed' }>): void {
@@ -206,10 +226,12 @@ export class Topics {
   }
 
   pathChanged(name: string): void {
+    this.#publisher.endBurst()
     this.#direct.pathChanged(name)
   }
 
   sessionEnded(end: SessionEnd): void {
+    this.#publisher.endBurst()
     const peer = this.peers.sessionEnded(end)
     if (peer !== undefined) this.#direct.sessionEnded(end, peer)
   }
@@ -221,6 +243,7 @@ export class Topics {
 
   /** Begins what must precede the announcement of a leave. */
   prepareLeave(): readonly Promise<void>[] {
+    this.#publisher.endBurst()
     // Publishers stop sending to a node that leaves, which is no gap.
     this.#gaps.close()
     this.#detour.prepareLeave()
@@ -230,12 +253,12 @@ export class Topics {
 
   /** Stops publishing, and resolves when the subscribers know that. */
   finish(error: Error): Promise<unknown> {
-    this.#publisher.closed = error
+    this.#publisher.close(error)
     return this.peers.finish()
   }
 
   close(error: Error): void {
-    this.#publisher.closed = error
+    this.#publisher.close(error)
     this.#subscriptions.close(error)
     const routes = [this.#direct, this.#detour, this.#treeSender, this.#treeReceiver]
     for (const part of [this.peers, this.#remotePublishers, this.#gaps, ...routes]) part.close()

@@ -5,6 +5,8 @@
 // An urgent message is always delivered at once. It keeps its number and its place in the queue, and the
 // session keeps its verdict until then, so a new stream does not deliver it again.
 //
+// The messages of a burst enter the queue one by one, so a slow listener cannot block the event loop for all of them.
+//
 // Behind the write marks of the sender, the queue pauses until those writes are here. Urgent messages go on.
 
 import { BATCH_CALLS, PacedQueue } from '../../base/async/paced-queue.ts'
@@ -15,9 +17,16 @@ import type { Outgoing } from './outgoing.ts'
 import type { Session } from './session.ts'
 import { refusalOf, type Verdict } from './verdict.ts'
 
+/** Several messages in one. Each call of `deliverNext` delivers one of them. */
+export interface Burst {
+  readonly count: number
+  deliverNext(): void
+}
+
 export interface InboxParts {
   readonly clock: Clock
   readonly deliver: (message: Uint8Array) => Verdict
+  readonly burstIn: (message: Uint8Array) => Burst | undefined
   readonly isUrgent: (message: Uint8Array) => boolean
   readonly waitAfter: (message: Uint8Array) => Promise<unknown> | undefined
   readonly onRefusal: (refusal: number) => void
@@ -68,6 +77,8 @@ export class Inbox {
     const hasTime = () => this.#parts.clock.now() - connection.heardMs < DIRECT_MS
     const startMs = this.#parts.clock.now()
     const isSound = connection.read(queue, (message) => {
+      const burst = this.#parts.burstIn(message)
+      if (burst !== undefined) this.#addBurst(burst, connection.lastNumber, session)
       const isDirect = this.isEmpty && (++count === 1 || (count <= BATCH_CALLS && hasTime()))
       if (isDirect) return this.#take(message, connection, session)
       if (isPing(message) || this.#parts.isUrgent(message))
@@ -80,6 +91,14 @@ export class Inbox {
     })
     if (this.#waiting.size > BATCH_CALLS) noteReading(this.#parts.clock.now() - startMs)
     return isSound
+  }
+
+  /** The burst itself follows its messages, and gets their receipt. */
+  #addBurst(burst: Burst, number: number, session: Session): void {
+    const deliverNext = () => {
+      if (number > session.taken && session.end === undefined) burst.deliverNext()
+    }
+    for (let left = burst.count; left > 0; left--) this.#waiting.add(deliverNext)
   }
 
   #deliver(message: Uint8Array): Verdict {

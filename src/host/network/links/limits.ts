@@ -74,23 +74,23 @@ export class QueueSize {
   }
 
   /** Counts one more message, or returns the error that refuses it. An empty queue takes any size. */
-  add(sizeBytes: number): HearsayError | undefined {
+  add(sizeBytes: number, count = 1): HearsayError | undefined {
     const { waitingBytes, waitingMessages } = this.#limits
-    const isFull = this.bytes + sizeBytes > waitingBytes || this.messages >= waitingMessages
+    const isFull = this.bytes + sizeBytes > waitingBytes || this.messages + count > waitingMessages
     if ((isFull && this.messages > 0) || this.#budget.isFull) {
       const waiting = `${this.messages} messages with ${this.bytes} bytes wait for ${this.#awaited}`
       const text = `send: ${waiting}, ${whyFull(isFull)}; await earlier ones before you send more`
       this.#limits.faults?.count('queue', `messages for ${this.#awaited}`)
       return new HearsayError('HEARSAY_QUEUE_FULL', text)
     }
-    this.messages++
+    this.messages += count
     this.bytes += sizeBytes
     this.#budget.add(this.#costBytes)
     return undefined
   }
 
-  remove(sizeBytes: number): void {
-    this.messages--
+  remove(sizeBytes: number, count = 1): void {
+    this.messages -= count
     this.bytes -= sizeBytes
     this.#budget.remove(this.#costBytes)
   }

@@ -4,6 +4,7 @@ import type { Address, Millis, StreamId } from '../../../core/index.ts'
 import type { WireSettings } from '../../../core/wire/index.ts'
 import type { Clock } from '../../base/clock.ts'
 import type { Transport } from '../../base/transport.ts'
+import type { Burst } from './inbox.ts'
 import type { MessageLimits } from './limits.ts'
 import type { Parcel } from './parcel.ts'
 import type { Paths } from './paths.ts'
@@ -22,6 +23,8 @@ export interface LinkUser {
   markMessage(): Parcel | undefined
   /** The wait of the messages behind a delivered one, if they must wait. It never rejects. */
   waitAfter(message: Uint8Array, from: string): Promise<unknown> | undefined
+  /** Undefined unless the message consists of several. `deliver` then gets it after those. */
+  burstIn(message: Uint8Array, from: string): Burst | undefined
   sessionEnded(end: SessionEnd): void
   /** `Links.canConnect` has another answer for this member. */
   pathChanged(name: string): void

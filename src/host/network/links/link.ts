@@ -79,6 +79,7 @@ export class Link {
       clock,
       deliver: (message) => parts.deliver(message, name),
       isUrgent: (message) => parts.isUrgent(message, name),
+      burstIn: (message) => parts.burstIn(message, name),
       waitAfter: (message) => parts.waitAfter(message, name),
       onRefusal: (refusal) => void this.#refusalsToTell.push(refusal),
       onIterationEnd: () => this.#confirmDelivered(),

@@ -126,6 +126,7 @@ export class Links {
       remove: (name) => void this.#linkByName.delete(name),
       isUrgent: (message, from) => user.isUrgent(message, from),
       markMessage: () => user.markMessage(),
+      burstIn: (message, from) => user.burstIn(message, from),
       waitAfter: (message, from) => user.waitAfter(message, from),
       pingAfterMs: (name) => user.pingAfterMs(name),
       sessionEnded: (end) => {

@@ -122,7 +122,7 @@ export class Outgoing {
     const refusal =
       scope === 'control'
         ? undefined
-        : (tooLarge('send', parcel) ?? this.#sizeFor(settle).add(sizeOf(parcel)))
+        : (tooLarge('send', parcel) ?? this.#sizeFor(settle).add(sizeOf(parcel), parcel.count))
     if (refusal === undefined) this.#push(parcel, settle, scope)
     else settle.reject(refusal)
     return refusal === undefined
@@ -367,7 +367,7 @@ export class Outgoing {
 
   #settle(item: Item, error: Error | undefined): void {
     const { parcel, scope } = item
-    if (scope !== 'control') this.#sizeFor(item).remove(sizeOf(parcel))
+    if (scope !== 'control') this.#sizeFor(item).remove(sizeOf(parcel), parcel.count)
     this.#bytes -= sizeOf(parcel)
     if (item.isAwaited) this.#awaited--
     item.parcel = EMPTY_PARCEL

@@ -5,6 +5,8 @@ export interface Parcel {
   readonly head: Uint8Array
   /** Empty unless the payload is large. */
   readonly body: Uint8Array
+  /** The number of messages in a burst, each of which counts against the limit of a queue. */
+  readonly count?: number
 }
 
 /** The largest payload of a message. */
