@@ -5,7 +5,6 @@
 import type { Clock } from '../clock.ts'
 import { OpenListeners } from './open-listeners.ts'
 import { PacedQueue } from './paced-queue.ts'
-import { TurnMeter } from './turn-meter.ts'
 
 export interface ListenersParts {
   readonly clock: Clock
@@ -57,7 +56,6 @@ export function caught<T>(
   report: (error: unknown) => void,
   clock?: Clock,
 ) {
-  const meter = clock && TurnMeter.of(clock)
   const open = clock && OpenListeners.of(clock)
   // The stack of its errors is cut at this name (`log-text.ts`).
   return function hearsayCallsListener(value: T): Promise<void> | undefined {
@@ -65,7 +63,7 @@ export function caught<T>(
       const leaveCalls = open?.leaveCalls
       const result: unknown = listener(value)
       if (!isThenable(result)) return undefined
-      const endCall = meter?.beginCall()
+      const endCall = open?.meter.beginCall()
       const endWork = open?.leaveCalls === leaveCalls ? open?.begin() : undefined
       const end = () => {
         endCall?.()

@@ -2,6 +2,7 @@
 // listener is at work until its promise settles. A loop is at work from a value until it waits with an empty buffer.
 
 import type { Clock } from '../clock.ts'
+import { TurnMeter } from './turn-meter.ts'
 
 const byClock = new WeakMap<Clock, OpenListeners>()
 
@@ -11,6 +12,7 @@ class Group {
 }
 
 export class OpenListeners {
+  readonly meter: TurnMeter
   /** The queues of the calls that have yet to begin. */
   readonly queues: { readonly size: number }[] = []
   /** The calls of `leave()` so far. A listener that makes one may await it, so it is not waited for. */
@@ -18,8 +20,12 @@ export class OpenListeners {
   #earlier = new Group()
   #present = new Group()
 
+  private constructor(clock: Clock) {
+    this.meter = TurnMeter.of(clock)
+  }
+
   static of(clock: Clock): OpenListeners {
-    const open = byClock.get(clock) ?? new OpenListeners()
+    const open = byClock.get(clock) ?? new OpenListeners(clock)
     byClock.set(clock, open)
     return open
   }
