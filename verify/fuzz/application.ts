@@ -79,7 +79,8 @@ function messages(node: Node, work: () => Promise<string>): Act {
     ...['small', 'next', LARGE].flatMap((text) => [
       node.broadcast('news', text),
       channel.sendAll(text),
-      ...topics.map((topic) => topic.publish(text)),
+      // Without receipts, the later ones travel as a burst.
+      ...topics.flatMap((topic) => [text, 'tea', 'milk'].map((one) => topic.publish(one))),
     ]),
     channel.send(peer, '', { headers: { trace: '1' } }),
     node.send(peer, Uint8Array.of(0xe7)),

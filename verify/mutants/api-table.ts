@@ -222,7 +222,7 @@ const rows: readonly Row[] = [
   },
   {
     name: 'burst-is-overtaken',
-    situation: { workloads: ['topics'], faults: [] },
+    situation: { workloads: ['topics'], nodes: 4, payloadCopies: 16, faults: [] },
     defect: 'numbers a large message before the burst that precedes it',
     aim: 'order',
     file: 'host/messaging/topics/publisher.ts',
