@@ -4,7 +4,7 @@
 import { hashOf } from './rendezvous.ts'
 
 /** More groups would spread keys better over hundreds of members, and cost more renewals. */
-const GROUPS = 1024
+export const GROUPS = 1024
 
 /** `low` is that half of the key's hash. */
 export const groupOfHash = (low: number): number => low & (GROUPS - 1)

@@ -40,13 +40,15 @@ export interface ShardParts {
   readonly providers: Providers
   /** Calls `then` when the application's listeners have seen that the keys of a group are elsewhere. */
   readonly reportAbsence: (group: number, then: () => void) => void
-  readonly onHeld: () => void
-  readonly onUnused: (id: string) => void
+  /** True only if the time of no lease is over. */
+  readonly areAllInTime: () => boolean
+  readonly onHeld: (lease: Lease) => void
+  readonly onUnused: (scope: string, group: number) => void
 }
 
 export class Shard {
   readonly #parts: ShardParts
-  readonly #id: string
+  readonly #scope: string
   readonly #name: string
   readonly #tags: Tags
   readonly #group: number
@@ -55,7 +57,7 @@ export class Shard {
   /** The requests that wait for the lease, in their order. */
   #waiting = new Set<KeyedCall>()
   /** For each key whose handler runs in turn now, the requests that wait for it. */
-  readonly #lineByKey = new Map<number, Set<KeyedCall>>()
+  #lineByKey: Map<number, Set<KeyedCall>> | undefined
   /** A member that ranks higher, but did not take the request. This node keeps the shard until that one wants it. */
   #excused: string | undefined
   /** Ends the present vote. */
@@ -63,9 +65,9 @@ export class Shard {
   #drain: { readonly alarm: Alarm; phase: number; admits: 'none' | 'own' | 'all' } | undefined
   #hasDeparted = false
 
-  constructor(parts: ShardParts, id: string, { name, note, group }: KeyedCall) {
+  constructor(parts: ShardParts, scope: string, { name, note, group }: KeyedCall) {
     this.#parts = parts
-    this.#id = id
+    this.#scope = scope
     this.#name = name
     this.#tags = note.tags
     this.#group = group
@@ -98,10 +100,8 @@ export class Shard {
     if (this.#state === 'serving') this.#beginDrain()
   }
 
-  /** Returns whether it has a lease. */
-  renew(): boolean {
-    void this.#tenure?.lease.renew()
-    return this.#tenure !== undefined
+  get lease(): Lease | undefined {
+    return this.#tenure?.lease
   }
 
   /** A handler outlasts the leave. The requests wait at the next owner from now on. */
@@ -160,7 +160,7 @@ export class Shard {
     for (let votes = 0; !this.#mayAllMove(); votes++) {
       this.#asking = new AbortController()
       const { signal } = this.#asking
-      const key = keyOf('request', wireName(this.#id))
+      const key = keyOf('request', `${this.#group} ${wireName(this.#scope)}`)
       const call: Call = { kind: 'request', name: this.#name, key, signal }
       const taken = await leases.acquire(call, LEASE_MS).catch(() => undefined)
       if (taken instanceof Lease) return this.#take(taken)
@@ -196,7 +196,7 @@ export class Shard {
     this.#tenure = tenure
     this.#excused = owner === this.#selfName ? undefined : owner
     lease.onOver = (loss) => loss && this.#lose(tenure)
-    this.#parts.onHeld()
+    this.#parts.onHeld(lease)
     this.#serve()
     this.review()
   }
@@ -209,7 +209,7 @@ export class Shard {
   #rest(): void {
     this.#state = 'idle'
     if (this.#waiting.size > 0) void this.#ask()
-    else if (this.#lineByKey.size === 0) this.#parts.onUnused(this.#id)
+    else if (!this.#lineByKey?.size) this.#parts.onUnused(this.#scope, this.#group)
   }
 
   // ---- serving ----------------------------------------------------------------------------
@@ -223,6 +223,7 @@ export class Shard {
   /** The tenure under which a request may begin now. Reading the loss checks the time, which may begin a drain. */
   #tenureFor(call: KeyedCall): Tenure | undefined {
     const tenure = this.#tenure
+    if (this.#state === 'serving' && this.#parts.areAllInTime()) return tenure
     if (tenure === undefined || tenure.lease.loss !== undefined) return undefined
     if (this.#state !== 'draining') return this.#state === 'serving' ? tenure : undefined
     const admits = this.#drain?.admits
@@ -231,24 +232,29 @@ export class Shard {
 
   #admit(call: KeyedCall): void {
     const tenure = this.#tenureFor(call)
-    const queue = tenure === undefined ? this.#waiting : this.#lineByKey.get(call.keyId)
+    const queue = tenure === undefined ? this.#waiting : this.#lineOf(call)
     if (queue === undefined) this.#run(call, tenure as Tenure)
     else if (call.wait(() => this.#forget(call))) queue.add(call)
   }
 
+  #lineOf(call: KeyedCall): Set<KeyedCall> | undefined {
+    return this.#lineByKey?.get(call.keyId)
+  }
+
   #forget(call: KeyedCall): void {
     this.#waiting.delete(call)
-    this.#lineByKey.get(call.keyId)?.delete(call)
+    this.#lineOf(call)?.delete(call)
   }
 
   #run(call: KeyedCall, tenure: Tenure): void {
-    const { keyId } = call
-    const inTurn = call.inTurn || this.#lineByKey.has(keyId)
-    if (inTurn && !this.#lineByKey.has(keyId)) this.#lineByKey.set(keyId, new Set())
+    const hasLine = this.#lineOf(call) !== undefined
+    const inTurn = call.inTurn || hasLine
+    if (inTurn && !hasLine)
+      this.#lineByKey = (this.#lineByKey ?? new Map()).set(call.keyId, new Set())
     tenure.runs++
     void (call.begin(tenure.ownership) ?? Promise.resolve()).then(() => {
       tenure.runs--
-      if (inTurn) this.#nextTurn(keyId)
+      if (inTurn) this.#nextTurn(call.keyId)
       if (tenure.runs > 0) return
       if (tenure !== this.#tenure || this.#state === 'closed') tenure.lease.release()
       else if (this.#state === 'draining') this.#finish(tenure)
@@ -256,14 +262,14 @@ export class Shard {
   }
 
   #nextTurn(keyId: number): void {
-    const line = this.#lineByKey.get(keyId)
+    const line = this.#lineByKey?.get(keyId)
     const [next] = line ?? []
     const tenure = next && this.#tenureFor(next)
     if (next !== undefined && tenure !== undefined) {
       line?.delete(next)
       return this.#run(next, tenure)
     }
-    this.#lineByKey.delete(keyId)
+    this.#lineByKey?.delete(keyId)
     if (this.#state === 'idle') this.#rest()
   }
 
@@ -326,7 +332,7 @@ export class Shard {
   /** Lets the requests that wait for their turn wait for the lease again. */
   #recall(): void {
     const calls = [...this.#waiting]
-    for (const line of this.#lineByKey.values()) {
+    for (const line of this.#lineByKey?.values() ?? []) {
       for (const call of line) calls.push(call)
       line.clear()
     }

@@ -1,11 +1,12 @@
 // The shards that this node serves or asks for. A shard exists from its first request until its lease has ended, so
 // a handler has at most one for each group of keys and set of tags.
 
-import type { Change } from '../../../core/index.ts'
+import type { Change, Millis } from '../../../core/index.ts'
 import type { Alarm } from '../../base/clock.ts'
 import type { KeyedCall, ShardKeeper } from '../../messaging/requests/keyed-calls.ts'
-import { shardIdOf } from '../../messaging/requests/routes.ts'
+import { ShardTable, scopeOf } from '../../messaging/requests/shard-table.ts'
 import { LEASE_MS, RENEW_SHARE, SETTLE_MS } from '../hand-over/times.ts'
+import type { Lease } from '../leases/caller/lease.ts'
 import { Shard, type ShardParts } from './shard.ts'
 
 /** All leases are renewed together, just before any would renew itself. They then share their messages. */
@@ -13,46 +14,53 @@ const RENEW_MS = 0.9 * RENEW_SHARE * LEASE_MS
 
 export class Shards implements ShardKeeper {
   readonly #parts: ShardParts
-  readonly #shardById = new Map<string, Shard>()
+  readonly #shards = new ShardTable<Shard>()
   readonly #renewal: Alarm
   /** Only where both sides of a partition go on: the members that may be on another side. */
   readonly #failed: Set<string> | undefined
   readonly #merge: Alarm
+  /** No lease ends before this time, which holds while the wall clock has this offset. */
+  #inTimeUntilMs: Millis = 0
+  #wallOffsetMs: Millis = 0
   #isRenewing = false
   #isReviewDue = false
   #isClosed = false
 
-  constructor(parts: Omit<ShardParts, 'onHeld' | 'onUnused'>, allowsSplit: boolean) {
+  constructor(
+    parts: Omit<ShardParts, 'areAllInTime' | 'onHeld' | 'onUnused'>,
+    allowsSplit: boolean,
+  ) {
     this.#parts = {
       ...parts,
-      onHeld: () => this.#planRenewal(),
-      onUnused: (id) => this.#shardById.delete(id),
+      areAllInTime: this.#areAllInTime,
+      onHeld: (lease) => this.#follow(lease),
+      onUnused: (scope, group) => this.#shards.set(scope, group, undefined),
     }
     this.#renewal = parts.leases.host.clock.alarm(() => this.#renew())
     this.#failed = allowsSplit ? new Set() : undefined
     this.#merge = parts.leases.host.clock.alarm(() => {
-      for (const shard of this.#shardById.values()) shard.resign()
+      for (const shard of this.#shards.values()) shard.resign()
     })
   }
 
   enter(call: KeyedCall): void {
     if (this.#isClosed) return call.turnAway({ why: 'declined' })
-    const id = shardIdOf(call.group, call.note.tags, call.name)
-    let shard = this.#shardById.get(id)
+    const scope = scopeOf(call.name, call.note.tags)
+    let shard = this.#shards.get(scope, call.group)
     if (shard === undefined) {
-      shard = new Shard(this.#parts, id, call)
-      this.#shardById.set(id, shard)
+      shard = new Shard(this.#parts, scope, call)
+      this.#shards.set(scope, call.group, shard)
     }
     shard.enter(call)
   }
 
   /** Reviews once in an event loop iteration, since a join can bring thousands of members. */
   providersChanged(): void {
-    if (this.#isReviewDue || this.#shardById.size === 0) return
+    if (this.#isReviewDue || this.#shards.size === 0) return
     this.#isReviewDue = true
     this.#parts.leases.host.clock.soon(() => {
       this.#isReviewDue = false
-      if (!this.#isClosed) for (const shard of this.#shardById.values()) shard.review()
+      if (!this.#isClosed) for (const shard of this.#shards.values()) shard.review()
     })
   }
 
@@ -66,23 +74,37 @@ export class Shards implements ShardKeeper {
 
   /** The node announces its leave. */
   depart(): void {
-    for (const shard of this.#shardById.values()) shard.depart()
+    for (const shard of this.#shards.values()) shard.depart()
   }
 
   close(error: Error): void {
     this.#isClosed = true
     this.#renewal.clear()
     this.#merge.clear()
-    for (const shard of this.#shardById.values()) shard.close(error)
+    for (const shard of this.#shards.values()) shard.close(error)
   }
 
-  #planRenewal(): void {
-    if (!this.#isRenewing) this.#renewal.set(this.#parts.leases.host.clock.now() + RENEW_MS)
-    this.#isRenewing = true
+  /** One comparison for all leases spares each request the way to its own. The wall clock shows a suspended machine. */
+  readonly #areAllInTime = (): boolean => {
+    const { clock } = this.#parts.leases.host
+    return clock.now() + Math.max(0, clock.wallOffset() - this.#wallOffsetMs) < this.#inTimeUntilMs
+  }
+
+  #follow(lease: Lease): void {
+    const { clock } = this.#parts.leases.host
+    if (!this.#isRenewing) {
+      this.#isRenewing = true
+      this.#renewal.set(clock.now() + RENEW_MS)
+      this.#wallOffsetMs = clock.wallOffset()
+      this.#inTimeUntilMs = Number.POSITIVE_INFINITY
+    }
+    this.#inTimeUntilMs = Math.min(this.#inTimeUntilMs, clock.now() + lease.leftMs)
   }
 
   #renew(): void {
+    const leases = this.#shards.values().flatMap(({ lease }) => lease ?? [])
     this.#isRenewing = false
-    for (const shard of this.#shardById.values()) if (shard.renew()) this.#planRenewal()
+    for (const lease of leases) this.#follow(lease)
+    for (const lease of leases) void lease.renew()
   }
 }

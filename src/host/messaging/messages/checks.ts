@@ -38,13 +38,15 @@ export function wireName(name: string): string {
   return `${start}#${bytesToHex(sha256(encoder.encode(JSON.stringify(name))))}`
 }
 
+const isNoFieldOfTarget = (field: string) => field !== 'key' && field !== 'tags'
+
 /** Checks and copies the first argument of `request`. A missing key must not mean any member by mistake. */
 export function readTarget(to: string | RequestTarget): string | RequestTarget {
   if (!isObject(to)) {
     checkName('to', to)
     return to
   }
-  const unknown = Object.keys(to).find((field) => field !== 'key' && field !== 'tags')
+  const unknown = Object.keys(to).find(isNoFieldOfTarget)
   if (unknown !== undefined || 'then' in to) {
     const got = unknown === undefined ? 'a promise' : `an object with ${unknown}`
     throw configError(`to: the name of a member or { key, tags } expected, got ${got}`)
@@ -52,5 +54,5 @@ export function readTarget(to: string | RequestTarget): string | RequestTarget {
   const { key, tags } = to
   if ('key' in to) checkText('to.key', key)
   if (tags !== undefined) checkFilter({ tags })
-  return { ...to }
+  return key === undefined ? { tags } : { key, tags }
 }

@@ -109,25 +109,27 @@ export class KeyedCall {
   /** Grows with each arrival. */
   readonly order: number
   readonly group: number
-  /** Tells the keys of a group apart, by 53 bits of their hash. */
-  readonly keyId: number
   readonly #calls: KeyedCalls
   readonly #asked: Asked
-  readonly #lane: number
+  readonly #route: Route
   #isWaiting = false
 
   constructor(calls: KeyedCalls, asked: Asked, route: Route, note: Note, order: number) {
     this.note = note
     this.order = order
     this.group = groupOfHash(route.low)
-    this.keyId = (route.low >>> 11) * 2 ** 32 + route.high
     this.#calls = calls
     this.#asked = asked
-    this.#lane = route.lane
+    this.#route = route
   }
 
   get name(): string {
     return this.#asked.name
+  }
+
+  /** Tells the keys of a group apart, by 53 bits of their hash. */
+  get keyId(): number {
+    return (this.#route.low >>> 11) * 2 ** 32 + this.#route.high
   }
 
   /** Whether this node has sent it. */
@@ -161,7 +163,7 @@ export class KeyedCall {
   begin(ownership: KeyOwnership): Promise<void> | undefined {
     const { handlers } = this.#calls.parts
     const asked = this.#asked
-    const move = this.#isWaiting ? this.#calls.moveOf(asked.from, this.#lane) : undefined
+    const move = this.#isWaiting ? this.#calls.moveOf(asked.from, this.#route.lane) : undefined
     if (move !== undefined || !handlers.has(this.name)) return void this.turnAway(move ?? DECLINED)
     const hasWaited = this.#isWaiting
     this.#endWait()
@@ -172,7 +174,7 @@ export class KeyedCall {
   turnAway(move: Move): void {
     const { back, from, number } = this.#asked
     this.#endWait()
-    this.#calls.noteMove(from, this.#lane, move)
+    this.#calls.noteMove(from, this.#route.lane, move)
     const payload = cutText(JSON.stringify(move))
     back.send(encodeEnvelope({ kind: KIND.moved, number, payload }), UNAWAITED, 'control')
   }

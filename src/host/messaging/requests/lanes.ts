@@ -13,7 +13,8 @@ import { groupOfHash } from '../../base/key-groups.ts'
 import type { Route } from '../messages/envelope.ts'
 import type { Lane, OpenRequest, Search, ShardKey } from './open-request.ts'
 import type { Providers } from './providers.ts'
-import { type Move, type Note, shardIdOf, writeNote } from './routes.ts'
+import { type Move, type Note, writeNote } from './routes.ts'
+import { ShardTable, scopeOf } from './shard-table.ts'
 
 /** Members whose views differ can send a lane in a circle. After so many moves, it pauses and searches anew. */
 const MOVES_MAX = 6
@@ -36,7 +37,7 @@ interface Step {
 
 export class Lanes {
   readonly #parts: LanesParts
-  readonly #laneById = new Map<string, Lane>()
+  readonly #lanes = new ShardTable<Lane>()
   #lastNumber = 0
 
   constructor(parts: LanesParts) {
@@ -45,31 +46,29 @@ export class Lanes {
 
   /** The requests that are at no member now. */
   waiting(): readonly OpenRequest[] {
-    const all = [...this.#laneById.values()].flatMap(({ requests }) => [...requests])
+    const all = this.#lanes.values().flatMap(({ first }) => listFrom(first))
     return all.filter(({ attempt }) => attempt === undefined)
   }
 
   add(request: OpenRequest, key: ShardKey): void {
-    const shardId = shardIdOf(groupOfHash(key.low), key.tags, request.name)
-    const id = key.origin === undefined ? shardId : `${JSON.stringify(key.origin)} ${shardId}`
-    const known = this.#laneById.get(id)
-    const lane = known ?? laneOf(id, request.name, key)
-    request.lane = lane
-    lane.requests.add(request)
+    const scope = scopeOf(request.name, key.tags, key.origin)
+    const group = groupOfHash(key.low)
+    const known = this.#lanes.get(scope, group)
+    const lane = known ?? laneOf(scope, group, request.name, key)
+    append(lane, request)
     if (lane.state === 'open') this.#send(lane, request, lane.note)
     if (known !== undefined) return
-    this.#laneById.set(id, lane)
+    this.#lanes.set(scope, group, lane)
     this.#open(lane)
   }
 
   delete(request: OpenRequest): void {
     const { lane } = request
     if (lane === undefined) return
-    request.lane = undefined
-    lane.requests.delete(request)
-    if (lane.requests.size === 0) {
+    remove(lane, request)
+    if (lane.first === undefined) {
       lane.alarm?.clear()
-      this.#laneById.delete(lane.id)
+      this.#lanes.set(lane.scope, lane.group, undefined)
     } else if (lane.state === 'stopped') this.#countBack(lane, request)
     else if (request.attempt?.state === 'over') {
       lane.search = undefined
@@ -80,9 +79,8 @@ export class Lanes {
   /** A request has not run at this member. Without `move`, it did not arrive. */
   takeBack(lane: Lane, request: OpenRequest, from: string, move?: Move): void {
     if (lane.state !== 'stopped') {
-      const all = [...lane.requests]
       lane.state = 'stopped'
-      lane.awaited = new Set(all.slice(all.indexOf(request)).filter(({ attempt }) => attempt))
+      lane.awaited = new Set(listFrom(request).filter(({ attempt }) => attempt))
       if (from === lane.to) noteMove(lane, move)
     }
     this.#countBack(lane, request)
@@ -97,14 +95,13 @@ export class Lanes {
   }
 
   #open(lane: Lane): void {
-    if (lane.requests.size === 0) return
+    if (lane.first === undefined) return
     const step = this.#nextStep(lane)
     if (step === 'pause') return this.#pause(lane)
     if (step === 'nobody') return this.#giveUp(lane)
     const { tags, origin } = lane.key
     const { to, detour } = step
     this.#lastNumber = (this.#lastNumber + 1) >>> 0
-    lane.state = 'sending'
     lane.to = to
     lane.number = this.#lastNumber
     lane.note = (tags ?? origin ?? detour) ? writeNote({ tags, origin, detour }) : ''
@@ -112,9 +109,16 @@ export class Lanes {
     const note = lane.search
       ? writeNote({ tags, origin, detour, ...findingsOf(lane.search) })
       : lane.note
-    for (const request of lane.requests) {
+    this.#sendAll(lane, note)
+  }
+
+  /** A handler of this node runs during the send, and may add requests or end them. */
+  #sendAll(lane: Lane, note: string): void {
+    lane.state = 'sending'
+    for (let request = lane.first; request !== undefined; ) {
       if (request.attempt === undefined) this.#send(lane, request, note)
       if (lane.state !== 'sending') return
+      request = request.lane === lane ? request.later : lane.first
     }
     lane.state = 'open'
   }
@@ -124,10 +128,11 @@ export class Lanes {
     this.#parts.send(request, lane.to, { lane: lane.number, low, high, note })
   }
 
-  #nextStep({ name, key, search }: Lane): Step | 'pause' | 'nobody' {
+  #nextStep({ name, group, key, search }: Lane): Step | 'pause' | 'nobody' {
     const { providers, selfName } = this.#parts
     const { tags, origin } = key
-    const group = groupOfHash(key.low)
+    const usual = search === undefined ? providers.reachedOwner(name, tags, group) : undefined
+    if (usual !== undefined) return { to: usual }
     if (search !== undefined && search.moves > MOVES_MAX) return 'pause'
     const offers = (member: string) => search?.declined.has(member) !== true
     const isUntried = (member: string) => search?.unreached.has(member) !== true
@@ -154,19 +159,44 @@ export class Lanes {
 
   /** Requests that still run at an earlier member need no lane any more. */
   #giveUp(lane: Lane): void {
-    for (const request of [...lane.requests]) {
+    for (const request of listFrom(lane.first)) {
       this.delete(request)
       if (request.attempt === undefined) this.#parts.onUnrouted(request)
     }
   }
 }
 
-function laneOf(id: string, name: string, key: ShardKey): Lane {
+function append(lane: Lane, request: OpenRequest): void {
+  request.lane = lane
+  request.earlier = lane.last
+  if (lane.last === undefined) lane.first = request
+  else lane.last.later = request
+  lane.last = request
+}
+
+function remove(lane: Lane, request: OpenRequest): void {
+  const { earlier, later } = request
+  if (earlier === undefined) lane.first = later
+  else earlier.later = later
+  if (later === undefined) lane.last = earlier
+  else later.earlier = earlier
+  request.lane = request.earlier = request.later = undefined
+}
+
+function listFrom(first: OpenRequest | undefined): readonly OpenRequest[] {
+  const list: OpenRequest[] = []
+  for (let request = first; request !== undefined; request = request.later) list.push(request)
+  return list
+}
+
+function laneOf(scope: string, group: number, name: string, key: ShardKey): Lane {
   return {
-    id,
+    scope,
+    group,
     name,
     key,
-    requests: new Set(),
+    first: undefined,
+    last: undefined,
     state: 'stopped',
     to: '',
     number: 0,

@@ -59,11 +59,13 @@ export interface Search {
 
 /** The open requests for one shard (lanes.ts). */
 export interface Lane {
-  readonly id: string
+  readonly scope: string
+  readonly group: number
   readonly name: string
   readonly key: ShardKey
-  /** In the order of their calls. Those without an attempt wait here. */
-  readonly requests: Set<OpenRequest>
+  /** The ends of the list of its requests, in the order of their calls. Those without an attempt wait here. */
+  first: OpenRequest | undefined
+  last: OpenRequest | undefined
   state: 'stopped' | 'sending' | 'open'
   to: string
   number: number
@@ -93,6 +95,9 @@ export class OpenRequest extends Wait<ReceivedMessage> {
   times: AnswerTimes | undefined
   key: ShardKey | undefined
   lane: Lane | undefined
+  /** Its neighbours in the lane. */
+  earlier: OpenRequest | undefined
+  later: OpenRequest | undefined
 
   constructor(
     events: RequestEvents,

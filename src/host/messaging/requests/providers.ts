@@ -12,6 +12,7 @@ import { passes } from '../../members/snapshots.ts'
 import type { Paths } from '../../network/links/paths.ts'
 import { AnswerTimes } from './answer-times.ts'
 import { mayContain } from './name-filter.ts'
+import { scopeOf } from './shard-table.ts'
 
 /** Pairs of a name and tags whose members are remembered. Beyond that, the oldest goes. */
 const GROUPS_MAX = 256
@@ -44,6 +45,8 @@ export interface Choice {
 interface Group {
   readonly revision: number
   readonly rendezvous: Rendezvous
+  /** Filled as requests need it. */
+  readonly ownerByGroup: (string | undefined)[]
   readonly views: readonly MemberView[]
   /** The names of the views, except other workers on a worker, since they cannot reach each other. */
   readonly reachable: ReadonlySet<string>
@@ -96,6 +99,14 @@ export class Providers {
     counts?: Test,
   ): string | undefined {
     return this.rendezvous(name, tags).first(placeOf(group), counts)
+  }
+
+  /** The owner, if a request can go straight to it. All keyed requests pass here, so it is computed once for each change. */
+  reachedOwner(name: string, tags: RequestTarget['tags'], group: number): string | undefined {
+    const { ownerByGroup, reachable, rendezvous } = this.#groupOf(name, tags)
+    ownerByGroup[group] ??= rendezvous.first(placeOf(group))
+    const owner = ownerByGroup[group]
+    return owner !== undefined && reachable.has(owner) && !this.isAvoided(owner) ? owner : undefined
   }
 
   /** One of the other members, with or without handlers. */
@@ -172,7 +183,7 @@ export class Providers {
   }
 
   #groupOf(name: string, tags: RequestTarget['tags']): Group {
-    const key = `${JSON.stringify(tags) ?? ''}\n${name}`
+    const key = scopeOf(name, tags)
     const known = this.#groupByKey.get(key)
     if (known?.revision === this.#revision) return known
     const group = this.#gather(
@@ -207,6 +218,7 @@ export class Providers {
       cursor,
       times,
       revision: this.#revision,
+      ownerByGroup: [],
       rendezvous: new Rendezvous(views.map((view) => view.name)),
       reachable: new Set(reachable.map((view) => view.name)),
     }

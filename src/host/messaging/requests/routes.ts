@@ -37,11 +37,6 @@ export function sortedTags(tags: Tags): Tags {
   return entries.length === 0 ? undefined : Object.fromEntries(entries)
 }
 
-/** Names a shard: one group of keys, for one handler and one set of tags. */
-export function shardIdOf(group: number, tags: Tags, name: string): string {
-  return `${group} ${tags === undefined ? '{}' : JSON.stringify(tags)} ${name}`
-}
-
 export function writeNote(note: Note): string {
   const text = JSON.stringify(note)
   return text === '{}' ? '' : text

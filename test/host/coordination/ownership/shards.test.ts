@@ -131,6 +131,24 @@ test('an owner that was paused beyond its lease learns of that before its next h
   expect(third?.token).toBeGreaterThan(second?.token ?? Number.NaN)
 })
 
+test.each(['its process was paused', 'its machine was suspended'])(
+  'an owner begins no handler under a lease that ended while %s',
+  async (how) => {
+    await using cluster = await documents()
+    const [key, owner] = [cluster.keyOf('n2'), cluster.node('n2')]
+    await cluster.complete(cluster.edit(owner, { key }))
+    await cluster.run(12_000)
+    cluster.partition(['n2'])
+    if (how === 'its machine was suspended') cluster.skewClock('n2', 40_000)
+    else {
+      cluster.freeze('n2', 40_000)
+      await cluster.run(39_000)
+    }
+    expect(await cluster.complete(codeOf(cluster.edit(owner, { key })))).toBe('HEARSAY_TIMEOUT')
+    expect(cluster.runs).toHaveLength(1)
+  },
+)
+
 test('a short pause costs an owner neither its key nor its token', async () => {
   await using cluster = await documents()
   const [key, caller] = [cluster.keyOf('n2'), cluster.node('n1')]

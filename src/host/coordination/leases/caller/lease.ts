@@ -83,6 +83,11 @@ export class Lease {
     return clock.now() - (run.bid.untilMs - leaseMs)
   }
 
+  /** The time until it is lost, unless it is renewed. */
+  get leftMs(): Millis {
+    return this.#safeUntilMs - this.#suspendedMs - this.#parts.clock.now()
+  }
+
   /** The claim for a lifeline. */
   get #claim(): Claim {
     const { run } = this.#parts
