@@ -1,6 +1,6 @@
 // What the council costs at its limits, with whole nodes in virtual time. All members ask for one job, one lock and
-// one singleton; then ten members hold the most job keys through a change of seats. Fails if a key gets a second
-// holder, a call rejects, or a living member is declared failed.
+// one singleton, and serve shard keys; then ten members hold the most job keys through a change of seats. Fails if
+// a key gets a second holder, a call rejects, or a living member is declared failed.
 
 import type { Node } from 'hearsay'
 import { type SimCluster, simCluster } from 'hearsay/testing'
@@ -9,6 +9,9 @@ import { cpuMs, emit, type Fields, round } from './support/lines.ts'
 
 /** Members get their seats after a minute. */
 const SEATED_MS = 65_000
+/** By then, all members know the handlers of all others. */
+const OFFERED_MS = 30_000
+const SHARD_KEYS = 20_000
 const KEYS_AT_ONCE = 2000
 const LONG = { withinMs: 600_000 }
 
@@ -88,9 +91,27 @@ async function askAll(cluster: SimCluster): Promise<void> {
     await cluster.run(10_000)
     return leaders
   })
+  for (const node of cluster.nodes) node.onRequest('edit', () => '')
+  await cluster.run(OFFERED_MS)
+  await phase(cluster, 'first requests for shard keys', SHARD_KEYS, () => editAll(cluster))
+  await phase(cluster, 'half a minute of their renewals', 0, () =>
+    cluster.run(30_000).then(() => 0),
+  )
   cluster.kill(byLinks(cluster)[0]?.name ?? '')
   await phase(cluster, 'job as a seat is killed', 1, job('report 3'))
+  await phase(cluster, 'shard keys after that', SHARD_KEYS, () => editAll(cluster))
   await cluster.close()
+}
+
+/** Returns how many requests were answered by the owner of their key. */
+function editAll(cluster: SimCluster): Promise<number> {
+  const callers = cluster.nodes.slice(0, 4)
+  const edit = async (_: unknown, at: number) => {
+    const [node, key] = [callers[at % callers.length] as Node, `document ${at}`]
+    const { from } = await node.request({ key }, 'edit')
+    return from === node.owner(key, { handler: 'edit' })
+  }
+  return countWins(cluster, Array.from({ length: SHARD_KEYS }, edit))
 }
 
 async function holdKeys(cluster: SimCluster): Promise<void> {

@@ -22,7 +22,7 @@ const flags = readFlags(
 const rounds = flags.number('rounds', flags.has('quick') ? 1 : 5)
 const only = flags.text('only', '').split(',')
 const beside = flags.text('beside', '') || undefined
-const EARLIER_BAR = rateOver('earlier', 0.98)
+const EARLIER_SHARE = 0.98
 const ROUND_MS = 1000
 /** Lets one system finish its background work before the next one is measured. */
 const REST_MS = 300
@@ -67,7 +67,8 @@ async function compare(task: Task): Promise<ReadonlyMap<System, readonly Figures
 }
 
 function report(task: string, row: Task, measured: ReadonlyMap<System, readonly Figures[]>): void {
-  const bar = beside === undefined ? row.bar : EARLIER_BAR
+  const bar =
+    beside === undefined ? row.bar : rateOver('earlier', row.earlierAtLeast ?? EARLIER_SHARE)
   for (const figure of Object.keys(measured.get('hearsay')?.[0] ?? {})) {
     const of = (system: System) =>
       median((measured.get(system) ?? []).flatMap((one) => one[figure] ?? []))

@@ -38,6 +38,7 @@ export interface Client {
   publishValues(topic: string, values: readonly Order[]): void
   subscribeValues(topic: string, hear: (value: Order) => void): Promise<unknown>
   request?(payload: Buffer): Promise<unknown>
+  requestByKey?(key: string, payload: Buffer): Promise<unknown>
   write?(keys: readonly string[], value: string): Promise<unknown>
   /** Left out where every process can read a confirmed write. */
   read?(key: string): unknown
@@ -105,6 +106,7 @@ async function hearsay(
     },
     subscribeValues: (name, hear) => node.topic<Order>(name).subscribe(({ value }) => hear(value)),
     request: (payload) => node.request('p1', 'echo', payload),
+    requestByKey: (key, payload) => node.request({ key }, 'echo', payload),
     async write(keys, value) {
       await Promise.all(keys.map((key) => map.set(key, value)))
       await nextTurn()

@@ -18,6 +18,8 @@ export interface Bar {
 export interface Task extends Pick<Start, 'members' | 'usesEvents' | 'usesLoops'> {
   readonly brokers: readonly Broker[]
   readonly bar?: Bar
+  /** The share of an earlier release's rate that it must keep, if not the usual one. */
+  readonly earlierAtLeast?: number
   readonly prepare?: (group: Group) => Promise<unknown>
   /** Measures one round of about this time. */
   readonly measure: (group: Group, ms: number) => Promise<Figures>
@@ -53,6 +55,13 @@ export const TASKS: Readonly<Record<string, Task>> = {
     brokers: ['nats'],
     bar: rateOver('nats', 2),
     measure: rate(({ sender }, ms) => sender.ask('request', ms)),
+  },
+  'keyed-requests': {
+    members: 3,
+    brokers: [],
+    earlierAtLeast: 0.9,
+    prepare: ({ sender }) => sender.ask('requestByKey', LOCKS_WARM_UP_MS),
+    measure: rate(({ sender }, ms) => sender.ask('requestByKey', ms)),
   },
   'map-writes': {
     members: 3,

@@ -145,6 +145,13 @@ const commands = {
     return loop(OPEN_CALLS, ms, () => client.request?.(payload))
   },
 
+  /** Each call has a new key, so two thirds of them go to other members. */
+  requestByKey(ms: number) {
+    const payload = randomBytes(100)
+    let count = 0
+    return loop(OPEN_CALLS, ms, () => client.requestByKey?.(`user ${count++}`, payload))
+  },
+
   /** Writes its keys, and waits until it can read those of all processes. */
   async write(count: number, value: string) {
     const keysOf = (index: number) => times(count, (at) => `${index}-${at}`)

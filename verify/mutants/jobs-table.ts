@@ -2,6 +2,14 @@
 
 import type { Mutant } from './mutant.ts'
 
+const SHARD = 'host/coordination/ownership/shard.ts'
+const DEPLOYMENT = [
+  ['scale-up', 4000, 0],
+  ['scale-down', 7000, 0],
+  ['scale-up', 10_000, 0],
+  ['scale-down', 13_000, 0],
+] as const
+
 const rows: readonly Mutant[] = [
   {
     name: 'each-hop-repeats',
@@ -129,6 +137,60 @@ const rows: readonly Mutant[] = [
         replace: 'row.hits += other.hits',
       },
     ],
+  },
+  {
+    name: 'shard-moves-undrained',
+    situation: { workloads: ['shards'], faults: DEPLOYMENT },
+    defect: 'releases the lease of a shard while its handlers run',
+    aim: 'leave',
+    patches: [{ file: SHARD, find: 'if (tenure.runs === 0) return', replace: 'return' }],
+  },
+  {
+    name: 'shard-needs-no-vote',
+    situation: { workloads: ['shards'], faults: [['partition', 5000, 40_000]] },
+    defect: 'lets each member vote on a shard under a key of its own',
+    aim: 'duplicates',
+    patches: [
+      {
+        file: SHARD,
+        find: 'wireName(this.#scope)',
+        replace: 'wireName(this.#scope + this.#selfName)',
+      },
+    ],
+  },
+  {
+    name: 'absence-stays-unreported',
+    situation: { workloads: ['shards'], faults: [['pause', 5000, 45_000]], nodes: 3 },
+    defect: 'lets an owner go on after a lost lease without telling its listeners',
+    aim: 'delivery',
+    patches: [
+      {
+        file: 'host/coordination/ownership/ownership.ts',
+        find: 'this.#absencesByGroup.has(group) ? this.#isOther : undefined',
+        replace: 'undefined',
+      },
+    ],
+  },
+  {
+    name: 'last-of-lane-overtakes',
+    situation: { workloads: ['shards'], faults: DEPLOYMENT },
+    defect: 'sends the last of the requests that come back from an old owner first',
+    aim: 'order',
+    patches: [
+      {
+        file: 'host/messaging/requests/lanes.ts',
+        find: "lane.state = 'sending'",
+        replace:
+          "lane.state = 'sending'\nif (lane.last && !lane.last.attempt) this.#send(lane, lane.last, note)",
+      },
+    ],
+  },
+  {
+    name: 'turns-overlap',
+    situation: { workloads: ['shards'], faults: [] },
+    defect: 'begins a request while the last one of its key still runs',
+    aim: 'delivery',
+    patches: [{ file: SHARD, find: 'call.inTurn || ', replace: '' }],
   },
   {
     name: 'owners-stay-cached',

@@ -1,6 +1,7 @@
 // A member of 0.10.0 grants keys by its own rule, also when it is cut off and the name of the service has dropped it.
 
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { Rendezvous } from '../../../src/host/base/rendezvous.ts'
 import { Attendance } from '../../../src/host/coordination/council/attendance.ts'
 import { type SimCluster, simCluster } from '../../../src/testing/index.ts'
 
@@ -32,6 +33,33 @@ test('an old member that falls silent stops all grants, also for later members, 
     await expect(lockAt(cluster, name)).rejects.toThrow(/n3 .*fell silent.*network. To go on/)
   for (const name of ['n1', 'n2']) await cluster.complete(cluster.node(name).remove('n3'))
   expect(await lockAt(cluster, 'n4')).toBe('granted')
+})
+
+test('beside an old member, a key keeps its old owner and has no lease, and gets one afterwards', async () => {
+  await using cluster = await mixed()
+  const caller = cluster.node('n1')
+  const keys = Array.from({ length: 30 }, (_, at) => `room ${at}`)
+  const owners = () => keys.map((key) => caller.owner(key))
+  const askAll = (name: string) =>
+    cluster.complete(Promise.all(keys.map((key) => caller.request({ key }, name))))
+  for (const node of cluster.nodes.slice(0, 2)) {
+    node.onRequest('who', ({ ownership }) => String(ownership !== undefined))
+    node.onRequest('edit', () => '', { inTurn: true })
+  }
+  await cluster.run(1000)
+  const oldOwners = (names: string[]) => keys.map((key) => new Rendezvous(names).first(key))
+  expect(owners()).toEqual(oldOwners(['n1', 'n2', 'n3']))
+  const before = await askAll('who')
+  expect(before).toMatchObject(oldOwners(['n1', 'n2']).map((from) => ({ from, text: 'false' })))
+  await expect(askAll('edit')).rejects.toThrow('once no member runs release 0.10.0')
+  let seen: unknown
+  caller.on('owners-change', () => {
+    seen = owners()
+  })
+  await cluster.complete(cluster.node('n3').leave())
+  await cluster.run(200)
+  expect(await askAll('who')).toMatchObject(owners().map((from) => ({ from, text: 'true' })))
+  expect(seen).toEqual(owners())
 })
 
 test('an old member that is killed stops nothing', async () => {
