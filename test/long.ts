@@ -16,6 +16,7 @@ export const LONG: readonly string[] = [
   'test/scenarios/state/busy-keys.test.ts',
   'test/scenarios/state/compaction.test.ts',
   'test/scenarios/state/converges.test.ts',
+  'test/scenarios/state/counters-of-deployments.test.ts',
   'test/scenarios/state/custom-compaction.test.ts',
   'test/scenarios/state/deployments-at-random.test.ts',
   'test/scenarios/state/deployments-in-part.test.ts',

@@ -16,14 +16,11 @@ const EXACT = { bigint: true } as const
 /** Virus scanners on Windows keep a file open for a moment after it was written. */
 const RENAME_TRIES = 10
 const RENAME_AGAIN_MS = 50
-/** The check that the file is still in place costs twice as much as a write. */
-const CHECK_EVERY_MS = 5
 
 export class DiskFile implements Disk {
   readonly #path: string
   readonly #onClose: () => Promise<void>
   #file: FileHandle | undefined
-  #checkMs = 0
   /** Some versions of Node.js on Windows report one device for a path, and another for the open file. */
   #deviceOfPath: bigint | undefined
 
@@ -45,10 +42,7 @@ export class DiskFile implements Disk {
 
   async #append({ bytes, sync }: Extract<DiskJob, { kind: 'append' }>): Promise<void> {
     if (this.#file === undefined) throw new Error('the file is not open')
-    if (sync || performance.now() >= this.#checkMs) {
-      await this.#expectInPlace(this.#file)
-      this.#checkMs = performance.now() + CHECK_EVERY_MS
-    }
+    await this.#expectInPlace(this.#file)
     // This writes everything, in as many pieces as the system takes.
     if (bytes.length > 0) await this.#file.appendFile(bytes)
     if (sync) await flush(this.#file, 'datasync')

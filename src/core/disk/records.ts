@@ -61,6 +61,19 @@ export interface KeptReach {
   readonly gcFloor: number
 }
 
+/** A feed of an earlier process run, complete up to `base`. */
+export interface KeptFeed extends KeptFeedId, KeptReach {
+  /** Ascending by version. */
+  readonly entries: readonly KeptEntry[]
+  /** Since this day, counted from 1970, it has no entries. */
+  readonly emptyDay?: number | undefined
+}
+
+/** The copy of a shared feed of another member. */
+export interface KeptCopy extends KeptFeed {
+  readonly name: string
+}
+
 /** Identifies the copy of a shared feed of any member. */
 export type CopyId = Actor
 

@@ -1,12 +1,12 @@
 // Writes the snapshot with which each state file begins. The head gives its size, so a file that ends within it is known to be cut.
 
 import { concatAll } from '../base/bytes.ts'
-import type { KeptCopy } from './contents.ts'
 import {
   DISK_FORMAT,
   type DiskOwner,
   encodeRecord,
   type HeadRecord,
+  type KeptCopy,
   type KeptRecord,
   type RowRecord,
 } from './records.ts'

@@ -29,7 +29,7 @@ export function writeEntry(
   const { store } = parts.state
   const { key, value } = write
   const sizeBytes = utf8Length(key) + value.length
-  const what = store.shortageOf(owned.feed, key, sizeBytes, roomFor)
+  const what = store.shortageOf(owned.feed, key, sizeBytes, roomFor, parts.state.slots.further)
   if (what !== undefined) return what
   // Other members have no room for another feed, so the write would stay on this node.
   if (roomFor === 'write' && store.isFullOfFeeds && !owned.isAcknowledged) return 'streams'

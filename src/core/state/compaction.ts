@@ -1,6 +1,6 @@
 // Merges the slots that ended process runs have in counters and set elements. The result goes into a
-// compacted feed, which has no writer and never grows. It copies nothing that a deletion could end:
-// counters have no deletions, and of a set element it has only cancelled adds.
+// compacted feed, which has no writer and never grows. Of a set element it has only cancelled adds, since a copy
+// of an add would outlive a deletion that is forgotten. The copy of a counter's row needs that deletion to be missed first.
 //
 // Of a custom value, only a member with the application's merge function can tell which slots the
 // result covers. So the compacted feed names each of them by a marker: a deleted entry that readers
@@ -8,7 +8,9 @@
 
 import { EMPTY, equalBytes } from '../base/bytes.ts'
 import type { Feed } from './feed-index.ts'
+import { isFoldedInto } from './folding.ts'
 import { byGeneration } from './lattices/actors.ts'
+import { isBalanced } from './lattices/counter.ts'
 import { cancel } from './lattices/element.ts'
 import { type Lattice, type LatticeKind, slotKey } from './lattices/index.ts'
 import {
@@ -17,6 +19,7 @@ import {
   isCovered,
   mergeTables,
   type Row,
+  rowIn,
   rowOf,
   type Table,
   tableOf,
@@ -57,14 +60,18 @@ export function cancelEarlierAdds<K>(joined: Uint8Array, slots: ReadonlyMap<K, U
 
 /**
  * Merges as many slots of one key as fit. An `earlier` result is included only if that at least doubles
- * it, so each row is sent a few times, and not with every compaction.
+ * it, so each row is sent a few times, and not with every compaction. Without room, each one is.
  */
-export function mergeSlots(slots: readonly Uint8Array[], earlier: readonly Uint8Array[]) {
+export function mergeSlots(
+  slots: readonly Uint8Array[],
+  earlier: readonly Uint8Array[],
+  isTight = false,
+) {
   const sorted = earlier.toSorted((one, other) => one.length - other.length)
   let table: Table = []
   let bytes = 0
   for (const [at, slot] of [...slots, ...sorted].entries()) {
-    const isTooLong = at >= slots.length && slot.length > bytes
+    const isTooLong = !isTight && at >= slots.length && slot.length > bytes
     if (isTooLong || (at > 0 && bytes + slot.length > MERGED_BYTES_MAX)) continue
     table = mergeTables(table, tableOf(slot))
     bytes += slot.length
@@ -76,7 +83,10 @@ export function mergeSlots(slots: readonly Uint8Array[], earlier: readonly Uint8
 export function coveredBy(merged: Uint8Array, bytesByFeed: ReadonlyMap<string, Uint8Array>) {
   const table = tableOf(merged)
   const isInTable = (row: Row) => isCovered(row, rowOf(table, row))
+  const isCancelling = (row: Row) =>
+    [...bytesByFeed.values()].some((slot) => !isBalanced(rowIn(slot, row)))
   return [...bytesByFeed].flatMap(([key, slot]) => {
+    if (isCompacted(key) && isFoldedInto(tableOf(slot), table, isCancelling)) return [key]
     // Equal results both stay. Otherwise two members could each drop one.
     const isTwin = isCompacted(key) && equalBytes(slot, merged)
     return !isTwin && slot.length <= merged.length && tableOf(slot).every(isInTable) ? [key] : []

@@ -89,6 +89,7 @@ export class Slots {
   /** The table that was found last. Reads and writes of one map often follow each other. */
   #lastTable: Table | undefined
   #size = 0
+  #slotCount = 0
   #sum = 0
   /** Changed counters, whose weight is out of date. Many writers make a join long to hash. */
   readonly #unweighed = new Set<Row>()
@@ -100,6 +101,11 @@ export class Slots {
   /** Keys that have a slot. */
   get size(): number {
     return this.#size
+  }
+
+  /** The slots beyond the first of each key. */
+  get further(): number {
+    return this.#slotCount - this.#size
   }
 
   find(key: string): SlotRow | undefined {
@@ -184,6 +190,7 @@ export class Slots {
     const row = this.#find(key) ?? this.#add(key, feedKey)
     if (row === undefined) return undefined
     const last = row.slotOf(feedKey)
+    if (last === undefined) this.#slotCount++
     if (row.feeds !== feedKey) row.feeds = row.bytesByFeed.set(feedKey, bytes)
     const change = this.#setJoin(row, joinWith(row, bytes, last))
     this.#updateUnsettled(key, row, nowMs)
@@ -192,7 +199,7 @@ export class Slots {
 
   #delete(row: Row, feedKeys: readonly string[]): RowChange | undefined {
     const { bytesByFeed } = row
-    for (const feedKey of feedKeys) bytesByFeed.delete(feedKey)
+    for (const feedKey of feedKeys) this.#slotCount -= Number(bytesByFeed.delete(feedKey))
     row.feeds = bytesByFeed
     if (row.size === 0) this.#remove(row)
     // A custom slot goes only if another one covers it, and merging the rest again may take seconds.
@@ -260,7 +267,7 @@ export class Slots {
 function weigh({ lattice, rules, slotKey: key, joined: bytes }: Row): number {
   // Members without the application's merge rules read custom values differently.
   if (bytes === undefined || lattice === 'custom') return 0
-  if (lattice === 'counter') return mix(hashOf(key, bytes))
+  if (lattice === 'counter') return rules.isTombstone(bytes, 0) ? 0 : mix(hashOf(key, bytes))
   const isTemporary =
     lattice === 'register' &&
     (leaseHolder(bytes) !== undefined || rules.endsAt(bytes) < Number.POSITIVE_INFINITY)

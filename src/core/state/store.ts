@@ -30,6 +30,8 @@ const REFUSED_MS = 60_000
 const UNWANTED_MAX = 256
 /** Above this part of its limits a store counts as crowded. */
 const CROWDED = 0.9
+/** So many slots, as a share of the limit, may repeat keys without counting. Members accept twice the limit from others. */
+const FURTHER = 0.6
 /** Room beyond the limit for compacted feeds, which free many others. */
 const SPARE_FEEDS = 1000
 const EMPTY_REPLICA = new Replica()
@@ -80,7 +82,12 @@ export class Store extends FeedIndex {
   }
 
   get isCrowded(): boolean {
-    return this.#fills(minus(this.#total, this.#pages), CROWDED)
+    return this.isAbove(CROWDED)
+  }
+
+  /** Whether shared values fill more than this share of the limits. */
+  isAbove(share: number): boolean {
+    return this.#fills(minus(this.#total, this.#pages), share)
   }
 
   /** Whether presence fills more than half of its room. */
@@ -256,13 +263,20 @@ export class Store extends FeedIndex {
     return undefined
   }
 
-  /** The limit that writing a key would exceed; `sizeBytes` is that of key and value. */
-  shortageOf(feed: Feed, key: string, sizeBytes: number, roomFor: RoomFor): Shortage | undefined {
+  /** The limit that writing a key would exceed; `sizeBytes` is that of key and value. `further` slots of keys count only in part. */
+  shortageOf(
+    feed: Feed,
+    key: string,
+    sizeBytes: number,
+    roomFor: RoomFor,
+    further = 0,
+  ): Shortage | undefined {
     const { replica } = feed
     const held = replica.find(key)
     const added = { size: held === undefined ? 1 : 0, bytes: sizeBytes - (held?.sizeBytes ?? 0) }
     const before = isPage(key) ? replica.pages : minus(replica, replica.pages)
-    const total = isPage(key) ? this.#pages : minus(this.#total, this.#pages)
+    const spare = { size: Math.min(further, FURTHER * this.#limits.keysMax), bytes: 0 }
+    const total = isPage(key) ? this.#pages : minus(this.#total, plus(this.#pages, spare))
     return exceeded(this.#limits, { before, after: plus(before, added), total }, roomFor)
   }
 

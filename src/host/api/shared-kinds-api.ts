@@ -282,6 +282,14 @@ export interface SharedSet {
    */
   readonly remove: (element: string, options?: WriteOptions) => Promise<Written>
   /**
+   * Removes all elements, and so frees the room of the set.
+   * @example
+   * await blocked.add('10.0.0.9')
+   * await blocked.clear()
+   * console.log(blocked.values()) // []
+   */
+  readonly clear: (options?: WriteOptions) => Promise<Written>
+  /**
    * Whether the set has an element.
    * @example
    * console.log(blocked.has('10.0.0.9')) // false
@@ -327,6 +335,14 @@ export interface SharedCounter {
    * console.log(visits.value) // 5
    */
   readonly add: (by?: number, options?: WriteOptions) => Promise<Written>
+  /**
+   * Sets it to 0, and frees its room. An `add` of another member at the same moment still counts.
+   * @example
+   * await visits.add(4)
+   * await visits.delete()
+   * console.log(visits.value) // 0
+   */
+  readonly delete: (options?: WriteOptions) => Promise<Written>
   /** The sum of all nodes; exact up to 2⁵³−1, then the nearest number. */
   readonly value: number
   /**

@@ -29,7 +29,7 @@ import { messageOf } from '../base/thrown.ts'
 import { warnOnce } from '../base/warning-limit.ts'
 import type { NodeLimits } from '../network/links/limits.ts'
 import { NewestSlots, type NewestSlotsParts } from './newest-slots.ts'
-import type { SharedWrite } from './shared-space.ts'
+import { NOTHING_DONE, type SharedWrite } from './shared-space.ts'
 import type { StateAsker } from './state-commands.ts'
 
 const MAJORITY_LOCK = 'hearsay:majority'
@@ -59,9 +59,6 @@ interface Turn {
   readonly write: () => Promise<Written>
   readonly settle: Settle<{ readonly written: Promise<Written> }>
 }
-
-/** The result of an update that wrote nothing. */
-const NOTHING_DONE: Written = { acked: 1, needed: 1 }
 
 export class KeyedWrites {
   readonly newest: NewestSlots

@@ -27,6 +27,9 @@ export type KeyChange = Pick<SharedChange, 'kind' | 'key'>
 /** The topic of the watches over a map. */
 export const topicOf = ({ lattice, map }: Space) => `${lattice} ${map}`
 
+/** The result of a call that had nothing to write. */
+export const NOTHING_DONE: Written = { acked: 1, needed: 1 }
+
 /** One operation on one key, with its options. */
 export interface SharedWrite {
   readonly map: string
@@ -44,6 +47,10 @@ export interface SharedParts {
   readonly watchers: Watchers<KeyChange>
   /** Gives a write to the core; rejects if it fails. */
   readonly write: (write: SharedWrite) => Promise<Written>
+  /** Resolves when this node has the writes that other members have confirmed. */
+  readonly catchUp: (options: WriteOptions) => Promise<unknown>
+  /** The open calls of `clear`, each with the elements that this process has added since. */
+  readonly clearings: Set<{ readonly map: string; readonly spared: Set<string> }>
   /** Makes the write that `edit` returns, while no other member updates the key. */
   readonly update: (
     place: SlotPlace,
@@ -122,6 +129,11 @@ export class SharedSpace<K extends SlotValue['kind']> {
   heldKeys(prefix: string): readonly string[] {
     this.#parts.checkReady(this.name)
     return this.#keys(prefix)
+  }
+
+  /** The same, also before this node is ready. */
+  keysSoFar(): readonly string[] {
+    return this.#unsortedKeys('')
   }
 
   #keys(prefix: string): readonly string[] {

@@ -6,16 +6,27 @@ import type {
   SharedExtreme,
   SharedFlag,
   SharedSet,
+  WriteOptions,
+  Written,
 } from '../api/shared-kinds-api.ts'
-import { checkKey, checkNumber, checkText, checkUnicode } from '../base/arguments.ts'
-import { type SharedParts, SharedSpace, type View } from './shared-space.ts'
+import {
+  checkKey,
+  checkNumber,
+  checkText,
+  checkUnicode,
+  checkWriteOptions,
+} from '../base/arguments.ts'
+import { checkNames } from '../base/option-names.ts'
+import { NOTHING_DONE, type SharedParts, SharedSpace, type View } from './shared-space.ts'
 
 /** The key of a value that is alone in its map. */
 const ALONE = ''
 
+const REMOVED_AT_ONCE = 1000
+
 const always = <T>(value: T) => ({ kind: 'set', value }) as const
 
-/** How a single value reports its changes: it is never deleted. */
+/** How a flag or an extreme reports its changes: it is never deleted. */
 const single = { gone: () => undefined }
 
 export function sharedCounter(parts: SharedParts, map: string): SharedCounter {
@@ -26,10 +37,13 @@ export function sharedCounter(parts: SharedParts, map: string): SharedCounter {
       checkNumber('by', by, { fits: Number.isSafeInteger, expected: 'a whole number' })
       return await space.put(ALONE, { lattice: 'counter', kind: 'add', by }, options)
     },
+    delete: async (options = {}) =>
+      await space.put(ALONE, { lattice: 'counter', kind: 'delete' }, options),
     get value() {
       return space.find(ALONE)?.value.value ?? 0
     },
-    watch: (options) => space.watch({ ...single, set: (_, { value }) => always(value) }, options),
+    watch: (options) =>
+      space.watch({ gone: () => always(0), set: (_, { value }) => always(value) }, options),
   }
 }
 
@@ -74,8 +88,20 @@ export function sharedSet(parts: SharedParts, map: string): SharedSet {
     async (element: string, options = {}) => {
       if (kind === 'add') checkKey(element, 'element')
       else checkUnicode('element', element)
+      if (kind === 'add')
+        for (const one of parts.clearings) if (one.map === map) one.spared.add(element)
       return await space.put(element, { lattice: 'element', kind }, options)
     }
+  const removeAllBut = async (spared: ReadonlySet<string>, options: WriteOptions) => {
+    const elements = space.keysSoFar()
+    let written: Written | undefined
+    for (let at = 0; at < elements.length; at += REMOVED_AT_ONCE) {
+      const next = elements.slice(at, at + REMOVED_AT_ONCE).filter((one) => !spared.has(one))
+      written =
+        (await Promise.all(next.map((one) => change('remove')(one, options)))).at(-1) ?? written
+    }
+    return written
+  }
   const view: View<'element', ElementChange> = {
     set: (element) => ({ kind: 'add', element }),
     gone: (element) => ({ kind: 'remove', element }),
@@ -84,6 +110,19 @@ export function sharedSet(parts: SharedParts, map: string): SharedSet {
     name: map,
     add: change('add'),
     remove: change('remove'),
+    async clear(options = {}) {
+      checkWriteOptions(options)
+      checkNames('write', options)
+      const clearing = { map, spared: new Set<string>() }
+      parts.clearings.add(clearing)
+      try {
+        const first = await removeAllBut(clearing.spared, options)
+        if (options.acks !== 1) await parts.catchUp(options)
+        return (await removeAllBut(clearing.spared, options)) ?? first ?? NOTHING_DONE
+      } finally {
+        parts.clearings.delete(clearing)
+      }
+    },
     has(element) {
       checkText('element', element)
       return space.find(element) !== undefined

@@ -3,6 +3,7 @@
 
 import { HearsayError, type Millis, type Notice } from '../../core/index.ts'
 import type { Codec, CustomOptions, MapOptions, SharedValues } from '../api/shared-api.ts'
+import type { WriteOptions } from '../api/shared-kinds-api.ts'
 import { checkFunction, checkMapName, checkStateOptions, isObject } from '../base/arguments.ts'
 import type { EffectCalls } from '../base/async/effect-calls.ts'
 import { checkedCodec, codecOf, codecs, isBuiltInCodec } from '../base/codecs.ts'
@@ -32,7 +33,7 @@ import type { StateAsker } from './state-commands.ts'
 import { Watchers, type WatchersParts } from './watchers.ts'
 
 export interface SharedStateParts
-  extends Pick<StateAsker, 'tell'>,
+  extends Pick<StateAsker, 'sync' | 'tell'>,
     KeyedWritesParts,
     WatchersParts {
   readonly gate: Pick<JoinGate, 'checkRead'>
@@ -44,6 +45,7 @@ export interface SharedStateParts
 
 /** The core gives this map a room of its own (core/state/room.ts). Presence reads it in the background, where no caller could handle an error. */
 export const PRESENCE_MAP = 'hearsay.presence'
+const PEERS_MAX = 8
 const LACKS_ROOM =
   'this node had no room for writes of other members, so its values may be old; delete keys to make room, for which keys() and delete() of a map still work'
 
@@ -72,7 +74,15 @@ export class SharedState implements SharedValues {
       if (reads.lacksRoom?.() && name !== PRESENCE_MAP)
         throw new HearsayError('HEARSAY_NO_ROOM', `${name}: ${LACKS_ROOM}`)
     }
+    // A resolved write is at two members. So among up to four, it is here or at one of these.
+    const catchUp = async ({ timeoutMs }: WriteOptions) => {
+      await parts.whenReady({ timeoutMs })
+      const peers = Math.min(PEERS_MAX, Math.ceil(parts.peerNames().length / 2))
+      if (peers > 0) await parts.sync({ peers, timeoutMs })
+    }
     this.#shared = {
+      catchUp,
+      clearings: new Set(),
       checkRead,
       checkReady: gate.checkRead,
       reads,
@@ -146,12 +156,23 @@ export class SharedState implements SharedValues {
 
   readonly set = (name: string) => {
     checkMapName(name)
-    return this.#parts.effects.followMethods(name, sharedSet(this.#shared, name), 'add', 'remove')
+    return this.#parts.effects.followMethods(
+      name,
+      sharedSet(this.#shared, name),
+      'add',
+      'remove',
+      'clear',
+    )
   }
 
   readonly counter = (name: string) => {
     checkMapName(name)
-    return this.#parts.effects.followMethods(name, sharedCounter(this.#shared, name), 'add')
+    return this.#parts.effects.followMethods(
+      name,
+      sharedCounter(this.#shared, name),
+      'add',
+      'delete',
+    )
   }
 
   readonly flag = (name: string) => {

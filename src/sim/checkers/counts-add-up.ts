@@ -9,7 +9,7 @@ import { textOf } from '../slot-text.ts'
 import type { Checker } from './checker.ts'
 import { PerObserver } from './per-observer.ts'
 
-type CounterOp = Extract<SlotOp, { lattice: 'counter' }>
+type CounterOp = Extract<SlotOp, { lattice: 'counter'; kind: 'add' }>
 
 interface Sums {
   readonly up: number
@@ -117,7 +117,8 @@ function noteAddition(
   { additionById }: Notes,
   { id, command }: Extract<Observation, { kind: 'command' }>,
 ): void {
-  if (command.kind !== 'state-put' || command.op.lattice !== 'counter') return
+  if (command.kind !== 'state-put' || command.op.lattice !== 'counter' || command.op.kind !== 'add')
+    return
   const { map, key } = command
   const { lattice, by }: CounterOp = command.op
   additionById.set(id, { slot: slotKey({ lattice, map, key }), by })

@@ -121,7 +121,9 @@ export const CALLS: Readonly<Record<string, Call>> = {
   'custom.merge': [WRITES, ['k', 1], ALL],
   'set.add': [WRITES, ['k'], ALL],
   'set.remove': [WRITES, ['k'], ALL],
+  'set.clear': [WRITES, [], ALL],
   'counter.add': [WRITES, [1], ALL],
+  'counter.delete': [WRITES, [], ALL],
   'flag.raise': [WRITES, [], ALL],
   'max.offer': [WRITES, [1], ALL],
   ...Object.fromEntries(

@@ -78,7 +78,7 @@ export class Operations {
     }
     if (put === undefined) return
     const { slot, op, map, key } = put
-    if (op.lattice === 'counter') {
+    if (op.lattice === 'counter' && op.kind === 'add') {
       this.#sumBySlot.set(slot, (this.#sumBySlot.get(slot) ?? 0) + op.by)
     }
     const reads = readOf(slot, core.state.slot(op.lattice, map, key)?.joined)
@@ -291,7 +291,7 @@ function readingOf(slot: string, operations: readonly Operation[]): string {
 
 function numbersOf(operations: readonly Operation[]): readonly number[] {
   return operations.flatMap(({ op }) => {
-    if (op.lattice === 'counter') return op.by
+    if (op.lattice === 'counter' && op.kind === 'add') return op.by
     return op.lattice === 'max' || op.lattice === 'min' ? op.value : []
   })
 }

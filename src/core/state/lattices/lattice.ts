@@ -90,6 +90,7 @@ export type SlotOp =
   | { readonly lattice: 'register'; readonly kind: 'delete' }
   /** A whole number, negative to count down. */
   | { readonly lattice: 'counter'; readonly kind: 'add'; readonly by: number }
+  | { readonly lattice: 'counter'; readonly kind: 'delete' }
   | { readonly lattice: 'element'; readonly kind: 'add' | 'remove' }
   | { readonly lattice: 'flag'; readonly kind: 'raise' }
   /** A finite number. */
@@ -105,6 +106,8 @@ export interface SlotContext {
   /** This node's slot. */
   readonly own: Uint8Array | undefined
   readonly actor: Actor
+  /** This node's sums in a deleted counter that it has forgotten. Other members may still hold that deletion. */
+  readonly floor?: number | undefined
   /** The next version of this node's feed. */
   readonly dot: number
   /** Above every stamp given or received. Only registers use it. */

@@ -126,7 +126,7 @@ export class StoreStorage implements Storage {
   async #load(): Promise<boolean> {
     const disk = new StoreDisk(this.#parts, this.#parts.store)
     const ended = await disk.load().catch((error) => messageOf(error))
-    if (ended instanceof Error) throw ended
+    if (typeof ended === 'object') throw ended
     if (ended === undefined) this.#loaded = disk
     else {
       this.lateText = `state.store cannot be read: ${ended}; check the database and its pool`

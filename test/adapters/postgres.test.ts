@@ -1,0 +1,176 @@
+// `hearsay/postgres` against a real server behind PgBouncer in transaction mode, with real processes.
+
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
+import { postgresStore } from '../../src/adapters/postgres.ts'
+import { Random } from '../../src/core/index.ts'
+import { Postgres } from '../examples/postgres/server.ts'
+import { loopback } from '../interop/support/place.ts'
+import { Program } from '../interop/support/program.ts'
+import { until } from '../interop/support/waiting.ts'
+import { load, PROJECT } from './support/project.ts'
+
+const WAIT_MS = 90_000
+const server = new Postgres()
+const folder = mkdtempSync(join(tmpdir(), 'hearsay-bouncer-'))
+const database = { host: loopback(238, 100), port: 6432, user: 'shop', database: 'postgres' }
+const random = new Random(7)
+let bouncer: Program
+let members: Program[] = []
+let starts = 0
+
+beforeAll(async () => {
+  await server.create()
+  const settings = `[databases]\n* = host=${server.env.PGHOST} user=shop\n[pgbouncer]\nlisten_addr = ${database.host}
+unix_socket_dir =\nauth_type = any\npool_mode = transaction\ndefault_pool_size = 2\nserver_login_retry = 1\nquery_wait_timeout = 3\n`
+  writeFileSync(join(folder, 'pgbouncer.ini'), settings)
+  // PgBouncer refuses to run as root.
+  const user = process.getuid?.() === 0 ? ['--user', 'nobody'] : []
+  process.env.PATH += ':/usr/sbin'
+  bouncer = new Program('pgbouncer', 'pgbouncer', [...user, join(folder, 'pgbouncer.ini')])
+  await until(
+    'PgBouncer runs (apt-get install pgbouncer)',
+    () => bouncer.grep(/process up/).length > 0,
+    WAIT_MS,
+  )
+})
+afterEach(() => stop('SIGKILL'))
+afterAll(async () => {
+  await bouncer.stop()
+  await server[Symbol.asyncDispose]()
+  rmSync(folder, { recursive: true })
+})
+
+/** Starts members that join each other, at the places from `first` on. */
+function start(label: string, count: number, more: object = {}, first = 1): readonly Program[] {
+  const addresses = Array.from({ length: count }, (_, at) => `${loopback(238, first + at)}:7946`)
+  const programs = addresses.map((bind) => {
+    const name = `api-${++starts}`
+    const options = {
+      database,
+      label,
+      name,
+      bind,
+      join: addresses,
+      plaintext: true,
+      writes: true,
+      ...more,
+    }
+    return new Program(name, process.execPath, [
+      `${PROJECT}/programs/stored.mjs`,
+      JSON.stringify(options),
+    ])
+  })
+  members.push(...programs)
+  return programs
+}
+
+const keysIn = (programs: readonly Program[], word: string) =>
+  programs.flatMap((one) =>
+    one.lines
+      .filter((line) => line.startsWith(`${word} `))
+      .map((line) => line.slice(word.length + 1)),
+  )
+
+/** Waits until each member has written some more. */
+async function atWork(programs: readonly Program[]): Promise<void> {
+  const counts = programs.map((one) => keysIn([one], 'set').length + 10)
+  const isAtWork = () =>
+    programs.every((one, at) => keysIn([one], 'set').length >= (counts[at] ?? 0))
+  await until('the members write', isAtWork, WAIT_MS).catch((error) => {
+    throw new Error([error, ...programs.flatMap(({ lines }) => lines.slice(-5))].join('\n'))
+  })
+}
+
+async function stop(signal: NodeJS.Signals): Promise<void> {
+  await Promise.all(members.map((one) => one.stop(signal)))
+  members = []
+}
+
+/** A new process finds each change that these have printed. */
+async function expectKept(label: string, programs: readonly Program[]): Promise<void> {
+  const reader = start(label, 1, { writes: false, claimed: keysIn(programs, 'claimed') })
+  const text = await until('a new process has started', () => keysIn(reader, 'found')[0], WAIT_MS)
+  const { keys, free } = JSON.parse(text)
+  expect(keysIn(programs, 'set').filter((key) => !keys.includes(key))).toEqual([])
+  expect([keysIn(programs, 'deleted').filter((key) => keys.includes(key)), free]).toEqual([[], []])
+  await until('it has left', () => reader[0]?.ended, WAIT_MS)
+}
+
+test.each([
+  ['three members with fsync', 3, 'fsync'],
+  ['a single member', 1, 'async'],
+])(
+  '%s lose nothing when all are killed at a random moment, again and again',
+  async (label, count, durability) => {
+    const all: Program[] = []
+    for (let round = 0; round < 3; round++) {
+      const programs = start(label, count, { durability })
+      all.push(...programs)
+      await atWork(programs)
+      await sleep(random.below(500))
+      await stop('SIGKILL')
+    }
+    await expectKept(label, all)
+    expect(
+      await server.query(
+        `SELECT count(*) FROM hearsay_state WHERE label = '${label}' AND part = 1`,
+      ),
+    ).toEqual(['1'])
+  },
+)
+
+test('a cluster goes on through a crash of the database, and a cold start waits for it', async () => {
+  const programs = start('crash', 3)
+  await atWork(programs)
+  await server.crash()
+  await atWork(programs)
+  await server.start()
+  await atWork(programs)
+  await until(
+    'the writer has caught up',
+    () =>
+      server
+        .query("SELECT 1 FROM pg_stat_activity WHERE query LIKE 'WITH%'")
+        .then(({ length }) => length > 0),
+    WAIT_MS,
+  )
+  await stop('SIGTERM')
+  expect(keysIn(programs, 'failed')).toEqual([])
+  await server.crash()
+  const kept = expectKept('crash', programs)
+  await until(
+    'the start says why it waits',
+    () => members[0]?.grep(/state\.store cannot be read/)[0],
+    WAIT_MS,
+  )
+  await server.start()
+  await kept
+})
+
+test('the changes of both sides of a split are kept', async () => {
+  const programs = [...start('split', 2), ...start('split', 2, {}, 11)]
+  await atWork(programs)
+  await atWork(programs)
+  await stop('SIGTERM')
+  await expectKept('split', programs)
+})
+
+test('a log that has grown is not deleted, one that is deleted takes no part, and labels stay apart', async () => {
+  const pool = new (load('pg').Pool)(database)
+  const store = postgresStore(pool)
+  const [label, bytes] = ["o'; DROP TABLE hearsay_state; --", Uint8Array.of(0, 255)]
+  const logsOf = async (name: string) =>
+    (await store.read(name, '')).map(({ id, parts }) => `${id} ${parts}`)
+  for (const name of [label, 'other']) await store.begin(name, { id: 'a', parts: 1, bytes }, [])
+  await store.append(label, { id: 'a', parts: 2, bytes })
+  await store.begin(label, { id: 'b', parts: 1, bytes }, [{ id: 'a', parts: 1 }])
+  expect([...((await store.read(label, 'b'))[0]?.bytes ?? [])]).toEqual([0, 255, 0, 255])
+  await store.begin(label, { id: 'c', parts: 1, bytes }, [{ id: 'a', parts: 2 }])
+  expect(await store.append(label, { id: 'a', parts: 3, bytes })).toBe(false)
+  expect([await logsOf(label), await logsOf('other')]).toEqual([['b 1', 'c 1'], ['a 1']])
+  await pool.end()
+})
