@@ -95,7 +95,6 @@ class Hearsay implements Node {
   readonly topic: Node['topic']
   readonly request: Node['request']
   readonly query: Node['query']
-  readonly onRequest: Node['onRequest']
   readonly remove: Node['remove']
   readonly join: Node['join']
   readonly ready: Node['ready']
@@ -119,11 +118,6 @@ class Hearsay implements Node {
     this.topic = messenger.topic
     this.request = messenger.request
     this.query = messenger.query
-    this.onRequest = (name, answer, type) => {
-      if (typeof name === 'string' && isInternal(name) && !isInternalUse(type))
-        throw reservedError('handler', name)
-      return messenger.onRequest(name, answer, type)
-    }
     this.remove = new Removal({
       onRequest: messenger.onRequest,
       now: () => clock.now(),
@@ -228,6 +222,12 @@ class Hearsay implements Node {
   }
 
   // ---- acting -------------------------------------------------------------------------
+
+  readonly onRequest: Node['onRequest'] = (name, answer, type) => {
+    if (typeof name === 'string' && isInternal(name) && !isInternalUse(type))
+      throw reservedError('handler', name)
+    return this.#parts.messenger.onRequest(name, answer, type)
+  }
 
   readonly broadcast: Node['broadcast'] = (name, payload, options) =>
     this.#parts.effects.follow(
