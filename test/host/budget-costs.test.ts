@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { build } from 'rolldown'
-import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
+import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { runOnce } from '../../src/adapters/once.ts'
 import { simCluster } from '../../src/testing/index.ts'
 import { useBudget } from './budget-rig.ts'
@@ -19,7 +19,6 @@ const REPEATABLE = ['--single-threaded', '--no-flush-bytecode']
 const COUNTED_LOW = ['subscriptions', 'hanging scheduled runs']
 const folder = mkdtempSync(join(tmpdir(), 'hearsay-budget-'))
 const meter = join(folder, 'meter.mjs')
-const ignore = () => {}
 
 beforeAll(async () => {
   const input = fileURLToPath(new URL('budget-meter.ts', import.meta.url))
@@ -39,8 +38,6 @@ test.each(Object.entries(TABLES))('%s count about what they take', async (name, 
 })
 
 test('the budget of a heap of 128 MiB has room for 7,000 scheduled runs', async () => {
-  const warnings = vi.spyOn(process, 'emitWarning').mockImplementation(ignore)
-  onTestFinished(() => warnings.mockRestore())
   // The budget is half of the heap.
   useBudget(64 * 1_048_576)
   await using cluster = await simCluster({ nodes: 1, options: { logger: false } })

@@ -71,15 +71,19 @@ export async function runJob(
   )
   const [errors, caught]: [unknown[], unknown[]] = [[], []]
   let taken: AbortSignal | undefined
-  const run = {
-    date: new Date(due.plannedMs),
-    token,
-    get signal() {
-      taken = lease.signal
-      return taken
-    },
+  // The argument is made in here, so that only a job which uses it keeps it on the heap.
+  const start = () => {
+    if (due.refusal) throw due.refusal
+    const run = {
+      date: new Date(due.plannedMs),
+      token,
+      get signal() {
+        taken = lease.signal
+        return taken
+      },
+    }
+    return due.start(run, caught)
   }
-  const start = () => (due.refusal ? Promise.reject(due.refusal) : due.start(run, caught))
   try {
     await (span === undefined ? start() : span.within(start))
   } catch (error) {

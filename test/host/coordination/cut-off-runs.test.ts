@@ -1,7 +1,7 @@
 // A scheduled run that is cut off is repeated or reported, also by members that did not see it begin.
 // A finished one is neither.
 
-import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { afterEach, expect, test, vi } from 'vitest'
 import { runOnce, type ScheduledRun, type ScheduleOptions } from '../../../src/adapters/once.ts'
 import type { Node } from '../../../src/host/api/node-api.ts'
 import { OpenRuns } from '../../../src/host/coordination/schedules/open-runs.ts'
@@ -10,7 +10,6 @@ import { collectGarbage } from '../../v8.ts'
 import { loggerTo, settled } from './rig.ts'
 
 // The planned time is fixed, so each call would warn that it is late.
-beforeEach(() => void vi.spyOn(process, 'emitWarning').mockImplementation(() => {}))
 afterEach(() => void vi.restoreAllMocks())
 
 const DATE = new Date(3_600_000)

@@ -35,16 +35,7 @@ export interface HoldParts {
 
 /** A cut-off node looks for a quorum at this interval, so that a stall uses up no more of the note than it lasts. */
 const RETRY_MS = 5000
-/** It has every field that a merge sets, since a spread that adds one costs each note a hidden class. */
-const OPEN = {
-  starts: 0,
-  leaves: 0,
-  declined: 0,
-  isOver: false,
-  isLost: false,
-  mayHaveRun: undefined,
-  untilMs: 0,
-}
+const OPEN = { starts: 0, leaves: 0, declined: 0, isOver: false, isLost: false, untilMs: 0 }
 
 export class Hold implements Expiring {
   heapIndex = 0
