@@ -19,7 +19,7 @@ const scheduled =
 
 /**
  * n1 asks first, and leaves at this step: a step is each callback that its clock has postponed, or each millisecond.
- * Returns the starts, and whether n1 had begun before.
+ * It leaves after a second at the latest.
  */
 async function race(ask: Ask, step: number, by: 'iteration' | 'time') {
   const lines: string[] = []
@@ -47,6 +47,8 @@ async function race(ask: Ask, step: number, by: 'iteration' | 'time') {
   }
   begin(leaver)
   cluster.after(1, () => begin(other))
+  await cluster.run(1000)
+  leave()
   await cluster.run(3000)
   const again = () => begin(other)
   return { cluster, starts, lines, other, again, [Symbol.asyncDispose]: () => cluster.close() }
