@@ -35,6 +35,8 @@ test('writers that leave together wait for the slow member that stays', async ()
 
 test('a silent member delays the leave of a writer by half a second at most', async () => {
   await using cluster = await simCluster({ nodes: 5 })
+  // The links of the start close.
+  await cluster.run(70_000)
   const onLeave = vi.fn()
   cluster.node('n2').on('member-leave', onLeave)
   cluster.crash('n5')

@@ -57,6 +57,8 @@ test('a member with turns of 100 ms avoids a broken path within 1.5 s', async ()
 
 test('a stream of events costs about two packets a member and two receipts, also while all are behind', async () => {
   await using cluster = await quiet(12)
+  // The links of the start close.
+  await cluster.run(70_000)
   const send = (at: number) => cluster.nodes[at % 3]?.broadcast('news', String(at))
   await costOf(cluster, 'packets_sent_total', send)
   expect(await costOf(cluster, 'packets_sent_total', send)).toBeLessThan(2.3 * 12 + 2)
