@@ -78,9 +78,9 @@ const rows: readonly Row[] = [
     },
     defect: 'sends calls as soon as one seed has answered, which may have just started itself',
     aim: 'recovers',
-    file: 'host/members/seed-joiner.ts',
-    find: '!this.#hasTriedAll)',
-    replace: 'false)',
+    file: 'host/state/state-ready.ts',
+    find: 'if (reachablePeers(parts).length === 0) return',
+    replace: 'if (reachablePeers(parts).length >= 0) return',
   },
   {
     name: 'presence-outlives-process',

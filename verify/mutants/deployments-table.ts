@@ -14,7 +14,7 @@ export const deploymentMutants: readonly Mutant[] = [
     patches: [
       {
         file: 'host/state/vouching.ts',
-        find: "if (this.#vouches()) return 'yes'",
+        find: "if (parts.mayVouch() && this.#vouches()) return 'yes'",
         replace: "return 'yes'",
       },
     ],
