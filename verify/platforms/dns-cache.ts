@@ -70,6 +70,7 @@ async function countRuns(dns: NameServer, name: string, network: string, start: 
       plaintext: true,
       bind,
       logger: false,
+      state: { durability: 'none' },
       ...seeds,
     })
     nodes.push(node)

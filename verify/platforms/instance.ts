@@ -26,6 +26,7 @@ const node = await createNode({
   keyring: [new Uint8Array(16).fill(1)],
   join: 'dns:app.internal',
   logger: false,
+  state: { durability: 'none' },
   waitUntilReady: false,
   ...(process.argv[4] === 'rolling' && { aloneAfterMs: 1000 }),
   ...shape?.options?.(host),
