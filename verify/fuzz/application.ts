@@ -86,6 +86,7 @@ function messages(node: Node, work: () => Promise<string>): Act {
     node.send(peer, Uint8Array.of(0xe7)),
     node.send(peer, Uint8Array.of(1), { reliable: true }),
     node.request({}, 'work'),
+    ...['a', 'b', 'c'].map((key) => node.request({ key }, 'work')),
     node.request(peer, 'fail'),
     ...Object.entries(RARE_REQUESTS).map(([name, payload]) => node.request(peer, name, payload)),
     ...COUNCIL_QUESTIONS.map((one) =>

@@ -173,7 +173,8 @@ export type NodeEvent =
     }
   /**
    * Keys may have another owner, because these members own keys from now on, own none any more, or have other
-   * tags or handlers. `events()` delivers it only if `kinds` names it.
+   * tags or handlers. It names this node when one of its leases for keys has ended.
+   * `events()` delivers it only if `kinds` names it.
    */
   | {
       readonly kind: 'owners-change'
