@@ -25,6 +25,8 @@ const CASES_MIN = {
   'subscribe resolves in time': 170,
   'event arrives': 2400,
   'event arrives in time': 2000,
+  'effect survives its source': 40,
+  'effect resolves in time': 200,
   'write arrives in time': 1100,
   'write for all is readable when it resolves': 200,
   'write for all resolves in time': 40,

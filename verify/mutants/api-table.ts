@@ -16,6 +16,33 @@ const rows: readonly Row[] = [
     replace: '',
   },
   {
+    name: 'write-needs-no-second-member',
+    situation: { workloads: ['effects'], faults: [['kill', 8000, 5000]] },
+    defect: 'resolves a write that only its source holds',
+    aim: 'restart',
+    file: 'host/state/state-commands.ts',
+    find: "options.acks ?? 'second'",
+    replace: 'options.acks ?? 1',
+  },
+  {
+    name: 'broadcast-needs-no-receipt',
+    situation: { workloads: ['effects'], faults: [['kill', 8000, 5000]] },
+    defect: 'resolves a broadcast before another member has it',
+    aim: 'restart',
+    file: 'host/hearsay.ts',
+    find: 'waits: acks === undefined',
+    replace: 'waits: false',
+  },
+  {
+    name: 'large-broadcast-needs-no-copy',
+    situation: { workloads: ['effects'], faults: [['kill', 8000, 5000]] },
+    defect: 'resolves a large broadcast before another member has its payload',
+    aim: 'restart',
+    file: 'host/messaging/large-events/payload-copies.ts',
+    find: 'if (this.#isAlone) return true',
+    replace: 'if (id) return true',
+  },
+  {
     name: 'late-request-runs',
     situation: {
       workloads: ['routes'],

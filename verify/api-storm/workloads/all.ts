@@ -18,6 +18,7 @@ import { causality } from './causality.ts'
 import { channels } from './channels.ts'
 import { contention } from './contention.ts'
 import { copies } from './copies.ts'
+import { effects } from './effects.ts'
 import { events } from './events.ts'
 import { handlers } from './handlers.ts'
 import { handles } from './handles.ts'
@@ -74,13 +75,16 @@ export const WORKLOADS: Readonly<Record<string, MakeWorkload>> = {
   handovers,
   causality,
   shards,
+  effects,
 }
 
 const OF_JOBS = ['jobs', 'singletons', 'locks', 'owners', 'limits', 'quorums', 'handles', 'shards']
 const OF_DEPLOYMENTS = ['starts', 'handlers', 'long-runs', 'schedules', 'contention']
 const USUAL = Object.keys(WORKLOADS).filter(
   (name) =>
-    ![...OF_DEPLOYMENTS, 'slow-member', 'histories', 'handovers', 'causality'].includes(name),
+    ![...OF_DEPLOYMENTS, 'slow-member', 'histories', 'handovers', 'causality', 'effects'].includes(
+      name,
+    ),
 )
 
 /** The smaller groups have storms of their own, because steady traffic hides faults of idle connections. */
@@ -92,6 +96,7 @@ const GROUPS = {
     drawCouncilPlan,
     ['jobs', 'singletons', 'locks', 'quorums', 'handles', 'handovers', 'shards'],
   ],
+  effects: [drawSmallPlan, ['effects']],
   large: [drawLargePlan, WITHOUT_CALLS],
   wide: [drawWidePlan, USUAL],
   flood: [drawFlood, ['members', 'relays']],
@@ -113,6 +118,7 @@ type Group = keyof typeof GROUPS
 /** `--only` plays these with their own plans. */
 export const NAMED_GROUPS: readonly Group[] = [
   'council',
+  'effects',
   'histories',
   'mixed-histories',
   'slow-member',
@@ -131,9 +137,9 @@ export function groupsOf(seed: number): readonly Group[] {
   const beside = seed % 8 === 1 ? 'slow-member' : undefined
   const start = seed % 4 === 0 ? 'slow-start' : seed % 4 === 2 ? 'failed-start' : undefined
   const history = Math.floor(seed / 2) % 2 === 0 ? 'histories' : 'mixed-histories'
-  return ([first, second, rare, beside, start, 'council', 'causality', history] as const).filter(
-    (group) => group !== undefined,
-  )
+  return (
+    [first, second, rare, beside, start, 'council', 'causality', 'effects', history] as const
+  ).filter((group) => group !== undefined)
 }
 
 export function planOf(seed: number, group: Group): Plan {
