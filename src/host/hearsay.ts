@@ -63,6 +63,21 @@ export function startNode(given: NodeParts): Node {
   return node
 }
 
+function countedKeys(parts: Assembly): NodeKeys {
+  const { clock, commands, config, hub, limits, messenger, reader, readKey } = parts
+  const { onRequest } = messenger
+  const roundMs = config.probeTimeoutMs
+  const keys = keysOf({ commands, reader, clock, hub, onRequest, roundMs, readKey })
+  const calls = new CallTable(limits, 'keys')
+  return {
+    ...keys,
+    list: calls.counted(keys.list),
+    install: calls.counted(keys.install),
+    use: calls.counted(keys.use),
+    remove: calls.counted(keys.remove),
+  }
+}
+
 class Hearsay implements Node {
   readonly name: string
   readonly bound: string
@@ -124,23 +139,7 @@ class Hearsay implements Node {
       remove: (name) => commands.ask({ kind: 'remove', name }, 'ok'),
       removeVoter: (name) => parts.coordination.leases.council.remove(name),
     }).remove
-    const keys = keysOf({
-      commands,
-      reader,
-      clock,
-      hub,
-      onRequest: messenger.onRequest,
-      roundMs: probeTimeoutMs,
-      readKey: parts.readKey,
-    })
-    const keyCalls = new CallTable(limits, 'keys')
-    this.keys = {
-      ...keys,
-      list: keyCalls.counted(keys.list),
-      install: keyCalls.counted(keys.install),
-      use: keyCalls.counted(keys.use),
-      remove: keyCalls.counted(keys.remove),
-    }
+    this.keys = countedKeys(parts)
     const protocolTo = (name: string) => parts.tunnels.protocolTo(name)
     const asking = questionsOf({ commands, protocolTo, reader, clock, logger, probeTimeoutMs })
     const { investigate, ping, views, coverage } = asking

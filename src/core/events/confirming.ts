@@ -13,11 +13,11 @@ import { RECEIPTS_VERSION } from '../contract/meta.ts'
 import { done, setTimer } from '../kernel/port/parts.ts'
 import { sendBytes } from '../kernel/port/questions.ts'
 import type { Member } from '../kernel/swim/member.ts'
-import { encodeReceipt, encodeRequest, type SeqRange } from '../wire/event-messages.ts'
+import { encodeRequest } from '../wire/event-messages.ts'
 import { canRepair, eventRoom } from './event-digests.ts'
 import type { EventParts } from './event-parts.ts'
 import { sendRepair } from './event-repairs.ts'
-import type { EventFeed } from './log/event-feed.ts'
+import { neighboursOf, noteHeld } from './holding-receipts.ts'
 import { NumberSet } from './log/number-set.ts'
 
 /** The time for a receipt, beside the round trip and the delays of a busy node. */
@@ -27,8 +27,6 @@ const RTT_MS_MAX = 1000
 const SPREAD_MS = 1
 const MEMBERS_ASKED = 2
 const RANGES_MAX = 8
-
-// ---- the author -------------------------------------------------------------------------------
 
 /** Whether some member could confirm an event of this node now. */
 export function canBeConfirmed(parts: EventParts): boolean {
@@ -46,13 +44,6 @@ export function awaitReceipt(parts: EventParts, id: CommandId, event: EventId, a
   if (events.unconfirmed.size > 1) return
   const sendsReceipts = ({ version }: Member) => version >= RECEIPTS_VERSION
   expectCheck(parts, now + (neighboursOf(parts).some(sendsReceipts) ? RECEIPT_MS : SPREAD_MS))
-}
-
-/** Completes the broadcasts with these numbers. */
-export function noteHeld(parts: EventParts, ranges: readonly SeqRange[]): void {
-  for (const { id, event } of parts.events.unconfirmed.takeHeld(ranges, parts.now))
-    done(parts, id, { kind: 'event', event })
-  if (parts.events.unconfirmed.size === 0) parts.timers.clear('confirm')
 }
 
 /** Completes the broadcasts that no member can confirm. Beside other programs, they must have been sent. */
@@ -103,32 +94,4 @@ function askMembers(parts: EventParts): void {
     sendRepair(parts, { items, ...(byTcp && { byTcp }) }, member)
     if (request && member.version < RECEIPTS_VERSION) sendBytes(parts, member, request)
   }
-}
-
-// ---- the receivers ----------------------------------------------------------------------------
-
-/** Sends receipts for the events of this step whose authors wait, and are our neighbours. */
-export function sendOwedReceipts(parts: EventParts): void {
-  const { owedReceipts } = parts.events
-  if (owedReceipts.size === 0) return
-  for (const [feed, isAsked] of owedReceipts) {
-    const author = parts.members.find(feed.author)
-    // A leaving member would not outlive the author.
-    if (author === undefined || !canRepair(parts, author) || parts.membership.leaving) continue
-    if (isAsked || neighboursOf(parts, author).includes(author)) sendReceipt(parts, feed, author)
-  }
-  owedReceipts.clear()
-}
-
-function sendReceipt(parts: EventParts, feed: EventFeed, to: Member): void {
-  const { author, generation } = feed
-  sendBytes(parts, to, encodeReceipt({ author, generation, held: feed.lastRanges(RANGES_MAX) }))
-}
-
-/** The living neighbours on the ring. Workers that only dial out hang beside it, except for `author`. */
-function neighboursOf(parts: EventParts, author?: Member): readonly Member[] {
-  const { isLeaf } = parts.members.self
-  return parts.members.neighbours(
-    (one) => one === author || (one.hearsay && one.status === 'alive' && (isLeaf || !one.isLeaf)),
-  )
 }
