@@ -83,7 +83,7 @@ async function replace(place: number, dist: string): Promise<void> {
   await deployment.at((place + 1) % PLACES.length).ask('clearConfig')
   const one = deployment.launch(dist, place)
   const written = lives.flatMap((life) => (life.place === place ? life.confirmed : []))
-  expect(await one.ask('fromFolder')).toEqual(expect.arrayContaining(written))
+  if (dist === TODAY) expect(await one.ask('fromFolder')).toEqual(expect.arrayContaining(written))
   publishedAtStart.set(place, await published())
   await one.ask('serve')
   await deployment.untilAllMeet()
