@@ -50,8 +50,7 @@ export class FolderStorage implements Storage {
   started(): void {
     const { book, found = [] } = this.#opened
     this.#hasFoundValues = found.some(({ copies }) => copies.length > 0)
-    // Only the end of the node rejects it.
-    for (const file of found) absorb(this.#parts, file).catch(() => {})
+    for (const file of found) void absorb(this.#parts, file)
     if (book === undefined && found.length > 0 && this.isComplete) this.#persistence.replace()
     found.length = 0
   }

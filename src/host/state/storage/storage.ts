@@ -61,11 +61,13 @@ export interface StorageParts {
   readonly hasPeers: () => boolean
 }
 
-/** Merges a file of an earlier process into this node at once. Resolves after the file has been told. */
+/** Merges a file of an earlier process into this node at once. Resolves after the file has been told. A node that has ended merges nothing. */
 export async function absorb({ commands, rows }: StorageParts, file: FoundFile): Promise<void> {
-  const outcome = commands.ask({ kind: 'state-absorb', copies: file.copies }, 'absorbed')
+  const outcome = commands
+    .ask({ kind: 'state-absorb', copies: file.copies }, 'absorbed')
+    .catch(() => undefined)
   rows.restore(file.rows)
-  if ((await outcome).isWhole) file.onMerged?.()
+  if ((await outcome)?.isWhole) file.onMerged?.()
 }
 
 /** Writes each snapshot from the node itself, and so keeps no second copy in memory. */

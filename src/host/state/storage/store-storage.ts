@@ -138,7 +138,8 @@ export class StoreStorage implements Storage {
   // ---- the writer -------------------------------------------------------------------------
 
   memberSeen(member: MemberView): void {
-    if (this.#writers.note(member) && this.isComplete)
+    // A leaving node becomes the writer only for changes of its own.
+    if (this.#writers.note(member) && this.isComplete && !this.#isLeaving)
       this.#election.by(this.#parts.clock.now() + PAUSE_MS_MIN)
   }
 

@@ -1,7 +1,7 @@
 // A cluster with `state.store` loses nothing in a full stop, and goes on while the database is down.
 
 import { describe, expect, onTestFinished, test } from 'vitest'
-import type { StateOptions } from '../../../../src/host/api/node-api.ts'
+import type { Node, StateOptions } from '../../../../src/host/api/node-api.ts'
 import { type SimCluster, simCluster, virtualStore } from '../../../../src/testing/index.ts'
 
 import { scheduledRig } from '../../coordination/schedules/rig.ts'
@@ -64,6 +64,23 @@ describe('after a full stop', () => {
       const node = await restart()
       expect(node.state.map('flags').get('sale')).toBe(true)
       expect(await cluster.complete(node.claim('webhook', DAY))).toBe(false)
+    }
+  })
+
+  test('no leave rejects if a member becomes the writer just before its end', async () => {
+    for (let delayMs = 0; delayMs < 400; delayMs += 40) {
+      const { cluster, restart, store } = await stored(4)
+      const { read } = store
+      store.read = (...given) =>
+        new Promise((done) => cluster.after(delayMs, () => done(read(...given))))
+      await cluster.run(1000)
+      const leave = async (node: Node, at: number) => {
+        await new Promise<void>((done) => cluster.after(30 * at, done))
+        await node.state.map('flags').set(node.name, 1)
+        await node.leave({ timeoutMs: 200 })
+      }
+      await cluster.complete(Promise.all(cluster.nodes.map(leave)))
+      expect((await restart()).state.map('flags').size).toBe(4)
     }
   })
 
