@@ -3,6 +3,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { Rendezvous } from '../../../src/host/base/rendezvous.ts'
 import { Attendance } from '../../../src/host/coordination/council/attendance.ts'
+import { activityOf } from '../../../src/host/reports/activity/activity.ts'
 import { type SimCluster, simCluster } from '../../../src/testing/index.ts'
 
 /** Three members, of which n3 announces the version of 0.10.0. */
@@ -60,6 +61,21 @@ test('beside an old member, a key keeps its old owner and has no lease, and gets
   await cluster.run(200)
   expect(await askAll('who')).toMatchObject(owners().map((from) => ({ from, text: 'true' })))
   expect(seen).toEqual(owners())
+})
+
+test('doctor no longer reports the stall of a job once the last old member has left', async () => {
+  await using cluster = await mixed()
+  const stalls = () => activityOf(cluster.node('n1'))?.jobs.stalls().length
+  await cluster.complete(
+    cluster
+      .node('n1')
+      .once('report', () => {}, { ttlMs: 1000 })
+      .catch(() => {}),
+  )
+  expect(stalls()).toBe(1)
+  await cluster.complete(cluster.node('n3').leave())
+  await cluster.run(3000)
+  expect(stalls()).toBe(0)
 })
 
 test('an old member that is killed stops nothing', async () => {

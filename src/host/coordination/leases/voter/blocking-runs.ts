@@ -5,7 +5,8 @@
 // that renews a lease of up to 30 s costs no message.
 
 import type { Millis } from '../../../../core/index.ts'
-import type { Alarm, Clock } from '../../../base/clock.ts'
+import type { Clock } from '../../../base/clock.ts'
+import { Deadlines, type Expiring } from '../../../base/deadline.ts'
 import { LEASE_MS } from '../../hand-over/times.ts'
 import { type Claim, DEPARTED, hasBegun, isFinished } from '../protocol/claims.ts'
 
@@ -22,9 +23,14 @@ export interface BlockingRunsParts {
   readonly verify: (claim: Claim) => Promise<boolean>
 }
 
+/** A timer of its own would take more memory than the line of its key. */
+interface Check extends Expiring {
+  readonly claim: Claim
+}
+
 export class BlockingRuns {
   readonly #parts: BlockingRunsParts
-  readonly #checkByKey = new Map<string, { readonly claim: Claim; readonly alarm: Alarm }>()
+  readonly #checkByKey = new Map<string, Check>()
   #isClosed = false
 
   constructor(parts: BlockingRunsParts) {
@@ -36,23 +42,27 @@ export class BlockingRuns {
     const { clock } = this.#parts
     const before = this.#checkByKey.get(claim.key)
     if (this.#isClosed || before?.claim === claim || isFinished(claim)) return
-    const alarm = before?.alarm ?? clock.alarm(() => void this.#check(claim.key))
-    this.#checkByKey.set(claim.key, { claim, alarm })
     const isUnknown = this.#parts.isUnknown(claim.holder)
-    alarm.set(clock.now() + (isUnknown ? CHECK_MS : overdueMs(claim, clock.now())))
+    const deadlineMs = clock.now() + (isUnknown ? CHECK_MS : overdueMs(claim, clock.now()))
+    const check: Check = { claim, deadlineMs, heapIndex: -1, expire: () => void this.#check(check) }
+    if (before !== undefined) Deadlines.of(clock).remove(before)
+    Deadlines.of(clock).add(check)
+    this.#checkByKey.set(claim.key, check)
   }
 
   close(): void {
     this.#isClosed = true
-    for (const { alarm } of this.#checkByKey.values()) alarm.clear()
+    for (const check of this.#checkByKey.values()) Deadlines.of(this.#parts.clock).remove(check)
     this.#checkByKey.clear()
   }
 
-  async #check(key: string): Promise<void> {
+  async #check(check: Check): Promise<void> {
     const { claimOf, verify } = this.#parts
-    const claim = this.#checkByKey.get(key)?.claim
+    const { claim } = check
+    const { key } = claim
+    if (this.#checkByKey.get(key) !== check) return
     this.#checkByKey.delete(key)
-    if (claim === undefined || claimOf(key) !== claim) return
+    if (claimOf(key) !== claim) return
     if (!(await verify(claim)) && claimOf(key) === claim) this.add(claim)
   }
 }
