@@ -5,22 +5,22 @@ import type { Node } from '../host/api/node-api.ts'
 import { ofNode } from '../host/base/copies.ts'
 import { checkNames } from '../host/base/option-names.ts'
 import { checkText, configError } from '../host/base/texts.ts'
-import { type WhenLateOptions, wantsEstimates } from './limits/estimates.ts'
 import { type FastifyLimitOptions, FastifyLimitStore } from './limits/fastify-store.ts'
+import { type WhenLateOptions, wantsEstimates } from './limits/limit.ts'
 import { NestThrottlerStorage } from './limits/nest-storage.ts'
 import { SharedCounts } from './limits/shared-counts.ts'
 import { WindowStore, type WindowStoreOptions } from './limits/window-store.ts'
 import { checkAppVersion } from './versions.ts'
 
-export type { WhenLateOptions } from './limits/estimates.ts'
 export type { FastifyLimitOptions, FastifyLimitStore } from './limits/fastify-store.ts'
+export type { WhenLateOptions } from './limits/limit.ts'
 export type { NestThrottlerStorage, ThrottledHits } from './limits/nest-storage.ts'
 export type { WindowHits, WindowStore, WindowStoreOptions } from './limits/window-store.ts'
 
 /**
  * Returns a store for `express-rate-limit`. Limits with the same name count together.
  * @example
- * app.use(rateLimit({ limit: 100, store: expressStore(node, 'api', { whenLate: 'estimate' }) }))
+ * app.use(rateLimit({ limit: 100, store: expressStore(node, 'api') }))
  */
 export function expressStore(node: Node, name: string, options?: WindowStoreOptions): WindowStore {
   const { resetExpiryOnChange, whenLate } = options ?? {}
@@ -33,7 +33,7 @@ export function expressStore(node: Node, name: string, options?: WindowStoreOpti
 /**
  * Returns a store for `hono-rate-limiter`. Limits with the same name count together.
  * @example
- * app.use(rateLimiter({ limit: 100, keyGenerator, store: honoStore(node, 'api', { whenLate: 'estimate' }) }))
+ * app.use(rateLimiter({ limit: 100, keyGenerator, store: honoStore(node, 'api') }))
  */
 export function honoStore(node: Node, name: string, options?: WindowStoreOptions): WindowStore {
   const { resetExpiryOnChange, whenLate } = options ?? {}
@@ -46,7 +46,7 @@ export function honoStore(node: Node, name: string, options?: WindowStoreOptions
 /**
  * Returns the store class for `@fastify/rate-limit`. The plugin does not pass its `nameSpace` to a store, so give it here.
  * @example
- * await app.register(rateLimit, { max: 100, store: fastifyStore(node, { whenLate: 'estimate' }) })
+ * await app.register(rateLimit, { max: 100, store: fastifyStore(node) })
  */
 export function fastifyStore(
   node: Node,
@@ -55,13 +55,13 @@ export function fastifyStore(
   options: FastifyLimitOptions,
 ) => FastifyLimitStore {
   const { nameSpace, whenLate } = storeOptions
-  const mayEstimate = wantsEstimates(whenLate)
+  const reportsLater = wantsEstimates(whenLate)
   checkAppVersion('@fastify/rate-limit')
   checkNames('fastifyStore', storeOptions)
   const counts = SharedCounts.of(node)
   return class extends FastifyLimitStore {
     constructor(options: FastifyLimitOptions) {
-      super(counts, options, nameSpace, mayEstimate)
+      super(counts, options, nameSpace, reportsLater)
       if ((nameSpace ?? options.nameSpace) === undefined) refuseSecondUnnamed(node)
     }
   }
@@ -79,7 +79,7 @@ function refuseSecondUnnamed(node: Node): void {
 /**
  * Returns a storage for `@nestjs/throttler`. It ignores a number as options, so `nodes.map(nestStorage)` works.
  * @example
- * ThrottlerModule.forRoot({ throttlers: [{ ttl: 60_000, limit: 100 }], storage: nestStorage(node, { whenLate: 'estimate' }) })
+ * ThrottlerModule.forRoot({ throttlers: [{ ttl: 60_000, limit: 100 }], storage: nestStorage(node) })
  */
 export function nestStorage(node: Node, options?: WhenLateOptions | number): NestThrottlerStorage {
   const { whenLate }: WhenLateOptions = Object(options)

@@ -58,6 +58,7 @@ const CASES_MIN = {
   'count loses no hit': 300,
   'count outlasts a kill': 30,
   'refused client stays refused': 300,
+  'exactly the limit passes': 20,
   'presence lists the connections': 140,
   'presence ends in time': 5,
   'ready process has the store': 35,

@@ -46,6 +46,7 @@ const RARE_REQUESTS = {
   'hearsay:subscribes': 'narrow',
   'hearsay:subscribed': '',
   'hearsay:topic-hints': 'gone',
+  'hearsay:limit-recall': { keys: [['client', 1000]], isRevoked: true },
   'hearsay limits': CHANGE,
   'hearsay limits moved': [CHANGE],
 }

@@ -71,8 +71,8 @@ const rows: readonly Row[] = [
     situation: { workloads: ['slow-member'], nodes: 3, delayMs: 0.5, faults: [] },
     defect: 'never estimates a hit',
     aim: 'time',
-    file: 'adapters/limits/estimates.ts',
-    find: 'this.#open >= OPEN_MAX',
+    file: 'host/coordination/counts/shares.ts',
+    find: 'this.#openByKey.size >= OPEN_KEYS_MAX',
     replace: 'true',
   },
   {

@@ -27,7 +27,7 @@ const rows: readonly Mutant[] = [
       {
         file: 'host/coordination/counts/counts.ts',
         find: 'if (silent !== undefined) {',
-        replace: 'return await this.apply(change)\nif (false) {',
+        replace: 'return await this.#send(change)\nif (false) {',
       },
     ],
   },

@@ -4,6 +4,7 @@ import type { Mutant } from './mutant.ts'
 
 const KEPT = 'host/coordination/counts/kept-counts.ts'
 const HAND_OVER = 'host/coordination/hand-over/hand-over.ts'
+const RECALLS = 'host/coordination/counts/recalls.ts'
 
 export const limitMutants: readonly Mutant[] = [
   {
@@ -45,6 +46,26 @@ export const limitMutants: readonly Mutant[] = [
     defect: 'lets a new owner answer before its counts have arrived',
     aim: 'delivery',
     patches: [{ file: KEPT, find: 'row?.currentIn === this.#epoch', replace: 'true' }],
+  },
+  {
+    name: 'owner-awaits-no-share',
+    situation: { workloads: ['limits'], faults: [] },
+    defect: 'passes the last hits of a limit before the shares are back',
+    aim: 'delivery',
+    patches: [{ file: RECALLS, find: 'return reserved > 0 &&', replace: 'return false &&' }],
+  },
+  {
+    name: 'recall-closes-nothing',
+    situation: { workloads: ['limits'], faults: [] },
+    defect: 'keeps the share of a key that its owner has recalled',
+    aim: 'delivery',
+    patches: [
+      {
+        file: 'host/coordination/counts/shares.ts',
+        find: 'this.#closed.get(key, now) !== undefined',
+        replace: 'false',
+      },
+    ],
   },
   {
     name: 'lost-copy-is-not-replaced',

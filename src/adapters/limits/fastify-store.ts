@@ -2,7 +2,7 @@
 // with limits of its own.
 
 import type { OverLimit } from '../../host/coordination/counts/count-table.ts'
-import { limitOf } from './estimates.ts'
+import { limitOf } from './limit.ts'
 import type { SharedCounts } from './shared-counts.ts'
 
 /** The options of the limit that concern its store. */
@@ -27,16 +27,16 @@ export class FastifyLimitStore {
   readonly #counts: SharedCounts
   readonly #name: string
   readonly #options: FastifyLimitOptions
-  readonly #mayEstimate: boolean
+  readonly #reportsLater: boolean
   readonly #over: OverLimit['at'] | undefined
 
   constructor(
     counts: SharedCounts,
     options: FastifyLimitOptions,
     name = options.nameSpace ?? DEFAULT_NAME,
-    mayEstimate = false,
+    reportsLater = false,
   ) {
-    this.#mayEstimate = mayEstimate
+    this.#reportsLater = reportsLater
     this.#counts = counts
     this.#name = name
     this.#options = options
@@ -68,7 +68,7 @@ export class FastifyLimitStore {
       this.#counts,
       options,
       `${this.#name}${method}${url}-`,
-      this.#mayEstimate,
+      this.#reportsLater,
     )
   }
 
@@ -84,7 +84,7 @@ export class FastifyLimitStore {
       over,
     } as const
     this.#counts
-      .apply(change, limitOf(hits < 0 ? this.#options.max : limit, this.#mayEstimate))
+      .apply(change, limitOf(hits < 0 ? this.#options.max : limit, this.#reportsLater))
       .then((count) => done(null, { current: count.hits, ttl: count.leftMs }), done)
   }
 }

@@ -9,7 +9,7 @@ import { checkNames } from '../../host/base/option-names.ts'
 import { configError, show } from '../../host/base/texts.ts'
 import type { Count } from '../../host/coordination/counts/count-table.ts'
 import { checkVersion } from '../versions.ts'
-import { limitOf, type WhenLateOptions, wantsEstimates } from './estimates.ts'
+import { limitOf, type WhenLateOptions, wantsEstimates } from './limit.ts'
 import { SharedCounts } from './shared-counts.ts'
 
 /** The options of the limiters of `rate-limiter-flexible`, without `storeClient`, and with `whenLate`. */
@@ -22,7 +22,7 @@ export type FlexibleLimiterOptions = Omit<
 /**
  * Returns a limiter of `rate-limiter-flexible`. Limits with the same `keyPrefix` count together.
  * @example
- * const limiter = flexibleLimiter(node, { points: 100, duration: 60, whenLate: 'estimate' })
+ * const limiter = flexibleLimiter(node, { points: 100, duration: 60 })
  */
 export function flexibleLimiter(
   node: Node,
@@ -35,11 +35,11 @@ export function flexibleLimiter(
 
 class HearsayLimiter extends Base<Count> {
   readonly #counts: SharedCounts
-  readonly #mayEstimate: boolean
+  readonly #reportsLater: boolean
 
   constructor(node: Node, options: FlexibleLimiterOptions) {
     super(options)
-    this.#mayEstimate = wantsEstimates(options.whenLate)
+    this.#reportsLater = wantsEstimates(options.whenLate)
     this.#counts = SharedCounts.of(node)
   }
 
@@ -54,7 +54,7 @@ class HearsayLimiter extends Base<Count> {
       throw configError(`points: a number expected, got ${show(points)}`)
     const how = isNew ? 'set' : 'add'
     const change = { key: `flexible:${key}`, how, hits: points, windowMs, isSigned: true } as const
-    return await this.#counts.apply(change, limitOf(this.points, this.#mayEstimate))
+    return await this.#counts.apply(change, limitOf(this.points, this.#reportsLater))
   }
 
   override async _get(key: string): Promise<Count | null> {

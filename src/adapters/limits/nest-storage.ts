@@ -6,7 +6,7 @@ import type { Clock } from '../../host/base/clock.ts'
 import { tablesOf } from '../../host/coordination/hand-over/tables.ts'
 import { checkAppVersion } from '../versions.ts'
 import { warn } from '../warn.ts'
-import { type Limit, limitOf } from './estimates.ts'
+import { limitOf } from './limit.ts'
 import { SharedCounts } from './shared-counts.ts'
 
 /** What Nest's throttler learns of a client; times are in seconds. */
@@ -21,10 +21,10 @@ export interface ThrottledHits {
 export class NestThrottlerStorage {
   readonly #counts: SharedCounts
   readonly #clock: Clock
-  readonly #mayEstimate: boolean
+  readonly #reportsLater: boolean
 
-  constructor(node: Node, mayEstimate = false) {
-    this.#mayEstimate = mayEstimate
+  constructor(node: Node, reportsLater = false) {
+    this.#reportsLater = reportsLater
     this.#counts = SharedCounts.of(node)
     this.#clock = tablesOf(node).host.clock
   }
@@ -39,23 +39,24 @@ export class NestThrottlerStorage {
   ): Promise<ThrottledHits> {
     // Earlier ones do the same, but mean seconds.
     if (limit === undefined) checkAppVersion('@nestjs/throttler')
-    if (limit === undefined && this.#mayEstimate)
+    if (limit === undefined && this.#reportsLater)
       warn(
         'whenLate has no effect',
         'this @nestjs/throttler passes no limit; update it to version 6',
       )
-    const ofHits = limitOf(limit, this.#mayEstimate)
-    const ofBlock = ofHits && { ...ofHits, hitsMax: 1 }
-    const add = (kind: string, hits: number, windowMs: number, bound: Limit | undefined) =>
+    const bound = limitOf(limit, this.#reportsLater)
+    const add = (kind: string, hits: number, windowMs: number) =>
       this.#counts.apply({ key: `${kind}:${throttler}:${key}`, how: 'add', hits, windowMs }, bound)
     const startMs = this.#clock.now()
     const [count, known] = await Promise.all([
       // A window of 0 ends at once for Nest, but never for the counts.
-      add('nest', 1, Math.max(ttlMs, 1), ofHits),
-      blockMs > 0 ? add('nest-block', 0, 0, ofBlock) : undefined,
+      add('nest', 1, Math.max(ttlMs, 1)),
+      blockMs > 0 ? add('nest-block', 0, 0) : undefined,
     ])
     const isOver = limit !== undefined && count.hits > limit
-    const block = isOver && known?.hits === 0 ? await add('nest-block', 1, blockMs, ofBlock) : known
+    // A block uses up the limit of its key, so that no member estimates it.
+    const begins = isOver && known?.hits === 0
+    const block = begins ? await add('nest-block', Math.max(limit, 1), blockMs) : known
     // The two keys may have two owners. A block that began during this call comes from a later hit.
     const ageMs = blockMs - (block?.leftMs ?? 0)
     const isLater = !isOver && ageMs >= 0 && ageMs < this.#clock.now() - startMs

@@ -4,7 +4,7 @@ import type { Node } from '../../host/api/node-api.ts'
 import { realClock } from '../../host/base/clock.ts'
 import type { Change } from '../../host/coordination/counts/count-table.ts'
 import { warn } from '../warn.ts'
-import { type Limit, limitOf, type WhenLateOptions, wantsEstimates } from './estimates.ts'
+import { type Limit, limitOf, type WhenLateOptions, wantsEstimates } from './limit.ts'
 import { SharedCounts } from './shared-counts.ts'
 
 /** How often a client has called, and when its window ends. */
@@ -30,7 +30,7 @@ export class WindowStore {
   readonly prefix: string
   readonly #counts: SharedCounts
   readonly #isRenewed: boolean
-  readonly #mayEstimate: boolean
+  readonly #reportsLater: boolean
   #limit: Limit | undefined
   #windowMs = DEFAULT_WINDOW_MS
 
@@ -40,7 +40,7 @@ export class WindowStore {
     { resetExpiryOnChange = false, whenLate }: WindowStoreOptions = {},
   ) {
     this.#isRenewed = resetExpiryOnChange
-    this.#mayEstimate = wantsEstimates(whenLate)
+    this.#reportsLater = wantsEstimates(whenLate)
     this.prefix = `${name}:`
     this.#counts = SharedCounts.of(node)
   }
@@ -52,8 +52,8 @@ export class WindowStore {
   }): void {
     // A window of 0 ends at once in Redis, but never for the counts.
     this.#windowMs = Math.max(options.windowMs, 1)
-    this.#limit = limitOf(options.limit ?? options.max, this.#mayEstimate)
-    if (this.#mayEstimate && this.#limit === undefined)
+    this.#limit = limitOf(options.limit ?? options.max, this.#reportsLater)
+    if (this.#reportsLater && this.#limit === undefined)
       warn(
         'whenLate has no effect',
         `the limit of ${this.prefix.slice(0, -1)} is no number; use one limiter for each limit`,

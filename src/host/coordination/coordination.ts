@@ -186,6 +186,7 @@ export class Coordination implements Part {
   enterFinishing(limits: LeaveLimits): void {
     this.leases.enterFinishing(limits)
     this.leases.council.leave()
+    this.counts.shares.stop()
     this.tables.leave()
   }
 
@@ -221,9 +222,9 @@ export class Coordination implements Part {
     this.#lifeline.begin(members)
   }
 
-  /** Whether the rows, the seat and the ends of jobs have reached members that stay. */
+  /** Whether the rows, the hits, the seat and the ends of jobs have reached members that stay. */
   get isHandedOver(): boolean {
-    return this.tables.unplaced === 0 && !this.#hasUnplacedKeys
+    return this.tables.unplaced === 0 && this.counts.shares.isIdle && !this.#hasUnplacedKeys
   }
 
   /** The council's questions to late members. A leave need not wait for those, since the council goes on without them. */

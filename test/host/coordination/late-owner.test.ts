@@ -59,23 +59,26 @@ async function start(make: MakeHit, limit: number, options: WhenLateOptions = {}
   return Object.assign(cluster, { hitAll, keyOfLast })
 }
 
-test.each(Object.entries(STORES))(
-  'with estimates, %s does not wait, and counts each hit once',
-  async (_, make) => {
-    await using cluster = await start(make, 100, ESTIMATE)
-    cluster.freeze('n4', 600)
-    for (const count of [1, 2, 3]) {
-      const { counts, ms } = await cluster.hitAll(0)
-      expect(new Set(counts)).toEqual(new Set([count]))
-      expect(ms).toBeLessThan(15)
-    }
-    await cluster.run(1000)
-    expect(new Set((await cluster.hitAll(1)).counts)).toEqual(new Set([4]))
-  },
-)
+test.each(
+  Object.entries(STORES).flatMap(([name, make]) =>
+    [{}, ESTIMATE].map((options) => [name, options, make] as const),
+  ),
+)('%s with %j does not wait, and counts each hit once', async (_, options, make) => {
+  await using cluster = await start(make, 100, options)
+  cluster.freeze('n4', 600)
+  for (const count of [1, 2, 3]) {
+    const { counts, ms } = await cluster.hitAll(0)
+    expect(new Set(counts)).toEqual(new Set([count]))
+    expect(ms).toBeLessThan(15)
+  }
+  await cluster.run(1000)
+  await cluster.hitAll(1)
+  await cluster.run(200)
+  expect(new Set((await cluster.hitAll(1)).counts)).toEqual(new Set([5]))
+})
 
 test.each([
-  [100, {}],
+  [31, {}],
   [5, ESTIMATE],
 ])('a limit of %i with %j waits for the exact count', async (limit, options) => {
   await using cluster = await start(STORES.express, limit, options)
@@ -85,7 +88,7 @@ test.each([
 })
 
 test.each([900, 3000])(
-  'estimates let at most a quarter more pass, in repeated blocks of %i ms',
+  'estimates let no further hit pass, in repeated blocks of %i ms',
   async (blockMs) => {
     await using cluster = await start(STORES.express, 100, ESTIMATE)
     const hundred = Array(100).fill(cluster.keyOfLast)
@@ -96,8 +99,7 @@ test.each([900, 3000])(
       await cluster.run(5000)
     }
     const passed = counts.filter((count) => count <= 100).length
-    expect(passed).toBeGreaterThan(100)
-    expect(passed).toBeLessThanOrEqual(125)
+    expect(passed).toBe(100)
   },
 )
 

@@ -4,12 +4,14 @@
 
 import { expressStore, type WindowStore } from 'hearsay/limits'
 import { type Call, type MakeWorkload, NEVER, type Run, type World } from '../world.ts'
+import { Bursts } from './bursts.ts'
 import { isCalm, isConnected, REFILL_MS, stopsIn, wasEmpty } from './conditions.ts'
 
 const ACTIVE_MS = 5000
 /** The last calls have ended by then. */
 const READ_AFTER_MS = 15_000
 const CLIENTS = 4
+const BURST_EVERY_MS = 1500
 const USERS = 8
 const LOGINS = 2
 /** A hit without an answer counts this often at most. */
@@ -32,12 +34,15 @@ export const limits: MakeWorkload = (world, random) => {
   const hitsByKey = new Map<string, Hit[]>()
   const loginsByKey = new Map<string, Hit[]>()
   const reads: { readonly key: string; readonly call: Call<number> }[] = []
+  const bursts = new Bursts(world)
+  let burstMs = 0
   let hasReader = false
   const storesOf = (run: Run) => {
     const stores = storesByRun.get(run) ?? {
       api: storeOf(run, 'storm'),
       login: storeOf(run, 'login', LOGINS),
     }
+    if (!storesByRun.has(run)) bursts.load(run)
     storesByRun.set(run, stores)
     return stores
   }
@@ -66,6 +71,10 @@ export const limits: MakeWorkload = (world, random) => {
         for (let i = 0; i < 2; i++)
           hit(run, api, `client ${period}.${random.below(CLIENTS)}`, hitsByKey)
         for (let user = 0; user < USERS; user++) hit(run, login, `user ${user}`, loginsByKey)
+        if (world.nowMs >= burstMs) {
+          burstMs = world.nowMs + BURST_EVERY_MS
+          bursts.begin(run, () => world.callers)
+        }
       }
       if (world.recoveredMs === NEVER || hasReader) return
       hasReader = true
@@ -75,6 +84,13 @@ export const limits: MakeWorkload = (world, random) => {
       if (reads.length === 0) world.violations.push({ rule: 'errors', what: 'no count was read' })
       for (const { key, call } of reads) checkCount(world, key, call, hitsByKey.get(key) ?? [])
       for (const logins of loginsByKey.values()) checkLogins(world, logins)
+      bursts.check((fromMs, toMs) => {
+        const isKilled = (run: Run) => run.isKilled
+        const stops = stopsIn(world, fromMs - REFILL_MS, toMs)
+        return (
+          isCalm(world, fromMs, toMs) && !stops.some(isKilled) && !wasEmpty(world, fromMs, toMs)
+        )
+      })
     },
   }
 }

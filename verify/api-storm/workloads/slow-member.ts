@@ -6,6 +6,7 @@ import type { SimCluster } from 'hearsay/testing'
 import type { Check } from '../coverage.ts'
 import { calmPlan, type Plan, pick } from '../plan.ts'
 import { type Call, type MakeWorkload, NEVER, type Run, type World } from '../world.ts'
+import { Bursts } from './bursts.ts'
 
 /** Each lasts for one period. */
 const TROUBLES: readonly ((cluster: SimCluster, name: string) => void)[] = [
@@ -19,6 +20,7 @@ const SETTLE_MS = 6000
 const WARM_MS = 2000
 const SLOW_MS = 2 * PERIOD_MS
 const ROUND_MS = 130
+const BURST_EVERY_MS = 700
 const LOGINS = 2
 const CLIENTS = 12
 /** The wait until a member is late, and some exchanges with the others. */
@@ -37,6 +39,9 @@ export const slowMember: MakeWorkload = (world, random) => {
   const { cluster, plan } = world
   const slow = pick(random, cluster.names)
   const calls = new CallsBeside(world)
+  const bursts = new Bursts(world)
+  // The next member takes over from one that stalls, and its copy may lack the latest hits.
+  const stalls = plan.seed % TROUBLES.length === TROUBLES.length - 1
   const healthy = () =>
     pick(
       random,
@@ -49,13 +54,25 @@ export const slowMember: MakeWorkload = (world, random) => {
   cluster.after(SETTLE_MS + WARM_MS, () => {
     const asker = healthy()
     calls.slowSinceMs = world.nowMs
+    const others = () => world.callers.filter(({ name }) => name !== slow)
+    if (!stalls) repeat(cluster, SLOW_MS, BURST_EVERY_MS, () => bursts.begin(healthy(), others))
     repeat(cluster, SLOW_MS, ROUTED_EVERY_MS, () => calls.askAny(asker))
     repeat(cluster, SLOW_MS, PERIOD_MS, () =>
       TROUBLES[plan.seed % TROUBLES.length]?.(cluster, slow),
     )
     cluster.after(SLOW_MS, () => cluster.busy(slow, 0))
   })
-  return { start: (run) => calls.start(run), act() {}, check: () => calls.check() }
+  return {
+    start(run) {
+      calls.start(run)
+      bursts.load(run)
+    },
+    act() {},
+    check() {
+      calls.check()
+      bursts.check(() => true)
+    },
+  }
 }
 
 function repeat(cluster: SimCluster, forMs: number, everyMs: number, action: () => void): void {
@@ -78,7 +95,7 @@ class CallsBeside {
   start(run: Run): void {
     const { node } = run
     const arrive = ({ text }: { readonly text: string }) => this.#onArrivalByText.get(text)?.(run)
-    const api = expressStore(node, 'api', { whenLate: 'estimate' })
+    const api = expressStore(node, 'api')
     const login = expressStore(node, 'login')
     api.init({ windowMs: 900_000, limit: 1000 })
     login.init({ windowMs: 900_000, limit: LOGINS })

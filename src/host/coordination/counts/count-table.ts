@@ -21,6 +21,8 @@ export interface Change {
   readonly over?: OverLimit | undefined
   /** The limit with which the caller compares the count; 0 if it does not tell. */
   readonly limit?: number | undefined
+  /** The hits are within the share of their sender, so they wait for no recall. */
+  readonly isCovered?: boolean
 }
 
 /** Begins the window anew when a count is over its limit. */

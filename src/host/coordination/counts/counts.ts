@@ -2,8 +2,8 @@
 //
 // A change first travels in a batch. If the owner would have to wait or forward it, it is sent again alone.
 // A silent owner is passed over, and the next member goes on from its copy (kept-counts.ts).
-// Invariant: an owner that expects a count applies no change to it. It answers `MOVING` before its caller would
-// pass it over, and the caller asks again.
+// Invariant: an owner applies no change while it waits for the count, or for its shares (recalls.ts). It answers
+// `MOVING` before its caller would pass it over, and the caller asks again.
 
 import { HearsayError, type Millis } from '../../../core/index.ts'
 import type { Node } from '../../api/node-api.ts'
@@ -26,18 +26,19 @@ import {
 import { type Change, type Count, readChange } from './count-table.ts'
 import { KeptCounts } from './kept-counts.ts'
 import { KnownCounts } from './known-counts.ts'
+import { Shares } from './shares.ts'
 
 /** The property of a node with its counts. A bundler may give an adapter another copy of this file. */
 export const COUNTS: unique symbol = Symbol.for('hearsay.counts')
 
 const REQUEST = 'hearsay limits'
 const BATCH_REQUEST = 'hearsay:limit-changes'
-/** Each of these waits fits into the one before: for the owner, for a forwarded change, for a count that is moving. */
+/** Each of these waits fits into the one before: for the owner, for a forwarded change, for a count that is moving. The rest is for busy members. */
 const ANSWER_WITHIN_MS = STATUS_MS
 const FORWARD_WITHIN_MS = 750
-const MOVE_WITHIN_MS = 500
+const MOVE_WITHIN_MS = 200
 /** A change waits so often for its count, which outlasts the longest wait for rows. */
-const MOVES_MAX = 30
+const MOVES_MAX = 75
 /** The answer to a batch is read for this long, although its callers have gone on. */
 const LATE_WITHIN_MS = 5000
 const JOIN_WITHIN_MS = 10_000
@@ -50,6 +51,8 @@ const IDS_MAX = 10_000
 const IDS_MS = 60_000
 const NO_KEEPER =
   'rate limit: this node only dials out, and no member that could count has answered; check that the members in `join` run'
+const UNREPORTED =
+  'hits of rate limits have passed, and no member has counted them, so their clients may pass that many more; check the network, and call leave() before a process ends'
 const STILL_MOVING =
   'rate limit: the count has not reached its new owner; run `hearsay doctor` to find a slow member'
 
@@ -65,7 +68,8 @@ interface Routed extends Change {
 
 export class Counts {
   readonly kept: KeptCounts
-  readonly known: KnownCounts
+  readonly shares: Shares
+  readonly #known: KnownCounts
   readonly #host: TableHost
   readonly #batches: Batches
   readonly #countById = new ExpiringRows<{ count: Count; untilMs: Millis }>(IDS_MAX)
@@ -75,12 +79,20 @@ export class Counts {
     const { clock, onRequest } = tables.host
     const isSilent = (name: string) => this.#membership.keeperOf(name)?.state === 'silent'
     this.#host = tables.host
-    this.kept = new KeptCounts(tables, faults)
-    this.known = new KnownCounts(clock.now, isSilent)
+    this.kept = new KeptCounts(tables, faults, () => this.shares.followOwners())
+    this.#known = new KnownCounts(clock.now, isSilent)
+    this.shares = new Shares({
+      host: tables.host,
+      kept: this.kept,
+      known: this.#known,
+      send: (change) => this.#send(change),
+      onLost: tables.overflow(UNREPORTED),
+    })
     this.#batches = new Batches(clock, (owner, changes) => this.#sendBatch(owner, changes))
-    onRequest(BATCH_REQUEST, ({ text }) => {
+    onRequest(BATCH_REQUEST, ({ from, text }) => {
       const changes = listOf(JSON.parse(text), BATCH_CHANGES_MAX).map(readChange)
       this.kept.handOver.open()
+      if (changes.some(({ isCovered }) => isCovered)) this.kept.recalls.checkHolder(from)
       return JSON.stringify(changes.map((change) => this.#applyAtOnce(change)))
     })
     onRequest(REQUEST, ({ text }) =>
@@ -99,14 +111,19 @@ export class Counts {
 
   close(error: Error): void {
     this.#ended = error
+    this.shares.stop()
     this.#batches.close()
     this.kept.close()
   }
 
   // ---- asking -----------------------------------------------------------------------------
 
+  apply(change: Change, reportsLater = false): Count | Promise<Count> {
+    return this.shares.take(change, reportsLater) ?? this.#send(change)
+  }
+
   /** Changes a count at its owner. If no other member answers, this one counts by itself. */
-  async apply(first: Change): Promise<Count> {
+  async #send(first: Change): Promise<Count> {
     const { ready, selfName } = this.#host
     if (this.kept.handOver.isJoining) await ready({ timeoutMs: JOIN_WITHIN_MS })
     let change: Routed = first
@@ -118,7 +135,7 @@ export class Counts {
       let outcome: Outcome = null
       if (owner === selfName) {
         const move = this.#moveOf(change)
-        if (move === undefined) return this.known.learn(undefined, change, this.#applyOwn(change))
+        if (move === undefined) return this.#known.learn(undefined, change, this.#applyOwn(change))
         outcome = await move.then(() => MOVING)
       } else if (change.id === undefined && tries === 0) {
         outcome = await this.#batches.add(owner, change)
@@ -128,7 +145,7 @@ export class Counts {
         const routed = { hops: 1, silent, ...change }
         outcome = await this.#request(owner, REQUEST, routed, ANSWER_WITHIN_MS, readOutcome)
       }
-      if (outcome && outcome !== MOVING) return this.known.learn(owner, change, outcome)
+      if (outcome && outcome !== MOVING) return this.#known.learn(owner, change, outcome)
       if (outcome === MOVING) moves++
       else tries++
       silent = outcome === undefined ? owner : undefined
@@ -180,7 +197,7 @@ export class Counts {
   /** Null if the change would have to wait or be forwarded. That must not delay the rest of its batch. */
   #applyAtOnce(change: Change): Count | null {
     const isOwner = this.#membership.confirmedOwner(change.key) === this.#host.selfName
-    return isOwner && this.kept.arrivalOf(change.key) === undefined ? this.#applyHere(change) : null
+    return isOwner && this.kept.waitOf(change) === undefined ? this.#applyHere(change) : null
   }
 
   /** Answers null if a forwarded change got no count. Only its first member repeats it, so repeats do not multiply. */
@@ -196,16 +213,16 @@ export class Counts {
         const next = { hops: hops + 1, ...change }
         return (await this.#request(owner, REQUEST, next, FORWARD_WITHIN_MS, readOutcome)) ?? null
       }
-      if (this.kept.arrivalOf(change.key) === undefined) return this.#applyHere(change)
+      if (this.kept.waitOf(change) === undefined) return this.#applyHere(change)
       if (hasWaited) return MOVING
       await this.#moveOf(change)
     }
   }
 
-  /** Waits a while for a count that may be on its way here. Undefined if it is not. */
-  #moveOf({ key }: Change): Promise<unknown> | undefined {
-    const arrival = this.kept.arrivalOf(key)
-    return arrival && waitAtMost(this.#host.clock, { timeoutMs: MOVE_WITHIN_MS }, arrival)
+  /** Waits a while for the count or its shares. Undefined if the change need not wait. */
+  #moveOf(change: Change): Promise<unknown> | undefined {
+    const end = this.kept.waitOf(change)
+    return end && waitAtMost(this.#host.clock, { timeoutMs: MOVE_WITHIN_MS }, end)
   }
 
   #applyHere(change: Routed): Count {

@@ -23,6 +23,7 @@ import {
   writeRow,
 } from './count-row.ts'
 import { type Change, type Count, CountTable, isSpent } from './count-table.ts'
+import { Recalls } from './recalls.ts'
 
 const REPLICAS = 2
 const ROWS_MAX = 200_000
@@ -40,8 +41,10 @@ const UNTAKEN =
 
 export class KeptCounts {
   readonly handOver: TableHandOver
+  readonly recalls: Recalls
   readonly #host: TableHost
   readonly #table: CountTable
+  readonly #onOwners: () => void
   readonly #beat: Alarm
   #awakeMs = Number.POSITIVE_INFINITY
   /** When the last block ended. */
@@ -49,8 +52,10 @@ export class KeptCounts {
   /** Rises with each block. */
   #epoch = 1
   #ids = 0
+  #hasNewOwners = false
 
-  constructor(tables: Tables, faults: Faults) {
+  /** `onOwners` is called in a process with a limiter: at each beat, and when the owners change. */
+  constructor(tables: Tables, faults: Faults, onOwners: () => void) {
     const { clock, logger } = tables.host
     const warnOfEvicted = tables.overflow(FULL)
     const table = new CountTable(clock.now, ROWS_MAX, (rows) => {
@@ -59,6 +64,8 @@ export class KeptCounts {
     })
     this.#host = tables.host
     this.#table = table
+    this.recalls = new Recalls(tables.host, table)
+    this.#onOwners = onOwners
     this.#beat = clock.alarm(() => this.#onBeat())
     this.handOver = tables.add<CountRow>({
       name: 'hearsay:limit-rows',
@@ -70,6 +77,7 @@ export class KeptCounts {
       write: (key, row, to) => this.#write(key, row, to),
       merge: (written, from) => this.#merge(written, from),
       drop: (key) => table.drop(key),
+      onOwners: () => this.#ownersChanged(),
       onUntaken: (counts, members) => logger.warn({ counts, members }, UNTAKEN),
     })
   }
@@ -90,13 +98,23 @@ export class KeptCounts {
     return this.handOver.placement.ranking.first(key) ?? this.#host.selfName
   }
 
-  /** Resolves when no further count is expected. Undefined if a change of this key need not wait. */
-  arrivalOf(key: string): Promise<void> | undefined {
-    const nowMs = this.#host.clock.now()
+  /** When the last block of this process ended. */
+  lastWakeMs(nowMs: Millis): Millis {
     this.#noticeBlock(nowMs)
+    return this.#wokeMs
+  }
+
+  /** Resolves when the count has arrived, or its shares are back. Undefined if a change need not wait for either. */
+  waitOf(change: Change): Promise<unknown> | undefined {
+    return this.#arrivalOf(change.key) ?? this.recalls.before(change)
+  }
+
+  #arrivalOf(key: string): Promise<void> | undefined {
+    const nowMs = this.#host.clock.now()
+    const wokeMs = this.lastWakeMs(nowMs)
     const row = this.#table.get(key)
     if (row?.currentIn === this.#epoch) return undefined
-    const lacksAll = row === undefined && nowMs > this.#wokeMs + ARRIVAL_MS
+    const lacksAll = row === undefined && nowMs > wokeMs + ARRIVAL_MS
     return this.handOver.arrivals.wait(lacksAll ? ARRIVAL_MS : LATEST_HITS_MS)
   }
 
@@ -110,6 +128,7 @@ export class KeptCounts {
       row.source = undefined
       const hasCrossed = isSpent(count.hits, limit) && !isSpent(count.hits - hits, limit)
       this.#spread(key, row, hasCrossed || how !== 'add')
+      if (change.over === undefined) this.recalls.after(key, row)
     }
     return hasTravelled(row) ? { hasTravelled: true, ...count } : count
   }
@@ -151,6 +170,7 @@ export class KeptCounts {
     if (merged !== 'ahead') row.source = merged === 'equal' ? source : undefined
     if (isCopy !== true) row.currentIn = this.#epoch
     else if (owner !== selfName) row.currentIn = 0
+    if (owner === selfName) this.recalls.after(key, row)
     roster.announceBootId()
     const owners = placement.owners(key, REPLICAS)
     if (!owners.includes(selfName) || merged === 'both') return key
@@ -161,11 +181,22 @@ export class KeptCounts {
     return undefined
   }
 
+  /** A node that joins learns of all members in one step. */
+  #ownersChanged(): void {
+    if (this.#hasNewOwners || this.handOver.isStandby) return
+    this.#hasNewOwners = true
+    void Promise.resolve().then(() => {
+      this.#hasNewOwners = false
+      this.#onOwners()
+    })
+  }
+
   #onBeat(): void {
     const nowMs = this.#host.clock.now()
     this.#noticeBlock(nowMs)
     this.#awakeMs = nowMs
     this.#beat.set(nowMs + BEAT_MS)
+    this.#onOwners()
   }
 
   /** Other members pass over an owner that is silent for `STATUS_MS`. */

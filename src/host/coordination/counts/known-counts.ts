@@ -1,6 +1,6 @@
-// The counts that this process has last received from their owners. A member that stands in for a silent owner may
-// have no copy, as on the other side of a partition. Its answers are raised to these counts, so that no client
-// gets a new allowance.
+// The counts that this process has last received from their owners. Estimates begin from them (shares.ts).
+// A member that stands in for a silent owner may have no copy, as on the other side of a partition. Its answers are
+// raised to these counts, so that no client gets a new allowance.
 
 import type { Millis } from '../../../core/index.ts'
 import { ExpiringRows } from '../hand-over/expiring-rows.ts'
@@ -10,10 +10,13 @@ import { type Change, type Count, isSpent, TOMBSTONE_MS } from './count-table.ts
 interface Row {
   readonly owner: string
   hits: number
+  readonly isSpent: boolean
   readonly untilMs: Millis
 }
 
 const ROWS_MAX = 20_000
+/** A flood of clients with one hit each must not displace the others. */
+const EVICTED_FIRST = [(row: Row) => row.hits <= 1 && !row.isSpent]
 
 export class KnownCounts {
   readonly #now: () => Millis
@@ -39,11 +42,12 @@ export class KnownCounts {
       known.hits = Math.max(known.hits + hits, count.hits)
       return known.hits > count.hits ? { hits: known.hits, leftMs: leftMsOf(known, now) } : count
     }
-    // A flood of clients with one hit each must not displace the others.
-    const matters = how !== 'delete' && (count.hits > 1 || isSpent(count.hits, limit))
     const untilMs = now + (count.leftMs === -1 ? TOMBSTONE_MS : count.leftMs)
-    if (owner === undefined || !matters) this.#rows.delete(key)
-    else this.#rows.setEvicting(key, { owner, hits: count.hits, untilMs }, now)
+    if (owner === undefined || how === 'delete' || count.hits === 0) this.#rows.delete(key)
+    else {
+      const row = { owner, hits: count.hits, isSpent: isSpent(count.hits, limit), untilMs }
+      this.#rows.setEvicting(key, row, now, EVICTED_FIRST)
+    }
     return count
   }
 }

@@ -26,7 +26,14 @@ import { ASK_MS, SETTLE_MS } from './times.ts'
 export interface TableHandOver
   extends Pick<
     HandOver,
-    'open' | 'use' | 'collectAgain' | 'isJoining' | 'isLeaving' | 'isLeaf' | 'isUnconfirmed'
+    | 'open'
+    | 'use'
+    | 'collectAgain'
+    | 'isJoining'
+    | 'isLeaving'
+    | 'isLeaf'
+    | 'isStandby'
+    | 'isUnconfirmed'
   > {
   readonly membership: Pick<Membership, 'keeperOf' | 'confirmedOwner' | 'passOver' | 'meet'>
   readonly placement: Placement
@@ -86,6 +93,7 @@ export class HandOver {
     const isLeaver = this.keepers.get(name)?.state === 'leaving' && !this.isLeaving
     if (isLeaver && this.#table.trustsLeavers) this.leavers.add(name)
     else this.rebalancer.scan()
+    this.#table.onOwners?.()
   }
 
   /** A leaver that has not reported its end may have reached only one owner of a row. */

@@ -28,6 +28,8 @@ export interface Table<Row extends Placed> {
   readonly merge: (written: unknown, from: string) => string | undefined
   /** Removes a row that its owners have confirmed. */
   readonly drop: (key: string) => void
+  /** Called when the owners change. */
+  readonly onOwners?: () => void
   /** Called when `leave()` begins. Rows that it writes are handed over too. */
   readonly onLeave?: () => void
   /** Whether a leave that loses this row has still finished its work. */

@@ -156,7 +156,7 @@ export class Requests {
     const { name, answerFormat } = question
     const end = name.startsWith(OWN_PREFIX) ? undefined : activity.requests.begin(name)
     const asking =
-      gate.isOpen || end === undefined || to === sender.selfName
+      gate.isOpen || isInternal(name) || to === sender.selfName
         ? this.#asker.ask(to, question, waiting)
         : gate.pass(bytesOf(question), waiting, (rest) => this.#asker.ask(to, question, rest))
     const answer = answerFormat ? decoded(asking, answerFormat) : asking
