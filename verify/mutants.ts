@@ -29,6 +29,7 @@ import type { Hunters, Mutant } from './mutants/mutant.ts'
 import { planFor } from './mutants/situation.ts'
 import { stateMutants } from './mutants/state-table.ts'
 import { testedStateMutants } from './mutants/state-tests-table.ts'
+import { storeMutants } from './mutants/store-table.ts'
 import { mutants } from './mutants/table.ts'
 
 const flags = readFlags(
@@ -54,6 +55,7 @@ const table = isApi
       ...historyMutants,
       ...causalityMutants,
       ...limitMutants,
+      ...storeMutants,
     ]
   : ofCore
 const isCalled = ({ name, by }: Mutant, given: string) => name === given || by === given

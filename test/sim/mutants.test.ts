@@ -13,6 +13,7 @@ import { jobMutants } from '../../verify/mutants/jobs-table.ts'
 import { limitMutants } from '../../verify/mutants/limits-table.ts'
 import { stateMutants } from '../../verify/mutants/state-table.ts'
 import { testedStateMutants } from '../../verify/mutants/state-tests-table.ts'
+import { storeMutants } from '../../verify/mutants/store-table.ts'
 import { mutants } from '../../verify/mutants/table.ts'
 import { FLAWS } from '../../verify/sim/proof/flaw.ts'
 
@@ -26,6 +27,7 @@ const ofApi = [
   ...limitMutants,
   ...historyMutants,
   ...causalityMutants,
+  ...storeMutants,
 ]
 const all = [...ofApi, ...mutants, ...stateMutants, ...testedStateMutants]
 

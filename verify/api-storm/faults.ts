@@ -3,12 +3,14 @@
 import { Random } from 'hearsay/core'
 import { Deployments } from './deployments.ts'
 import { type Outage, retryMsAfter, touches } from './outages.ts'
-import { type Deployment, type Fault, type FaultKind, pick } from './plan.ts'
-import { firstHostOf, optionsOf, roleOf } from './processes.ts'
+import { type Deployment, type Fault, type FaultKind, pick, type StoreFault } from './plan.ts'
+import { firstHostOf, optionsOf, roleOf, successorOf } from './processes.ts'
 import { NEVER, type Run, type Struck, votes, type World } from './world.ts'
 
 /** Timers of the core ring up to 20 ms late. */
 const LEAVE_MS = 5020
+/** After that, the writer of a store waits this long for its last write. */
+const LAST_WRITE_MS = 5000
 const SKEWS_MS = [-3_600_000, -30_000, 30_000, 3_600_000]
 /** Only writes that are further ahead have to wait. */
 const TOLERATED_SKEW_MS = 60_000
@@ -18,6 +20,8 @@ const MEET_AGAIN_MS = 60_000
 const FAILOVER_MS = 3500
 const LOOK_EVERY_MS = 500
 const FLOOD_JOINS = 44
+/** Below and above the time limits of a question to the writer, and of a call to the database. */
+const SLOW_CALLS_MS = [400, 3000, 25_000]
 
 interface Strike extends Struck {
   readonly random: Random
@@ -42,7 +46,10 @@ export class Faults {
   /** Each entry applies one of the present network faults. */
   readonly #present = new Set<() => void>()
   #withoutUdp: readonly string[] = []
-  readonly #strike: Readonly<Record<Exclude<FaultKind, Deployment>, (strike: Strike) => void>>
+  readonly #strike: Readonly<
+    Record<Exclude<FaultKind, Deployment | StoreFault>, (strike: Strike) => void>
+  >
+  readonly #ofStore: Readonly<Record<StoreFault, (forMs: number, random: Random) => void>>
 
   constructor(world: World) {
     const { cluster } = world
@@ -52,6 +59,13 @@ export class Faults {
       leave: (run, lingerMs) => this.#leave(run, lingerMs),
       pause: (run, forMs) => this.#pause(run, forMs),
     })
+    this.#ofStore = {
+      'store-down': (forMs) => world.database?.stop(cluster, forMs),
+      'store-slow': (forMs, random) =>
+        world.database?.slowDown(cluster, forMs, pick(random, SLOW_CALLS_MS)),
+      'kill-all': (forMs) => void this.#stopAll(false, forMs),
+      'leave-all': (forMs) => void this.#stopAll(true, forMs),
+    }
     this.#strike = {
       kill: ({ victim, forMs }) => this.#restart([victim], 'kill', forMs),
       'kill-many': ({ victims, forMs }) => this.#restart(victims, 'kill', forMs),
@@ -97,6 +111,10 @@ export class Faults {
     const world = this.#world
     const random = new Random(seed)
     if (this.deployments.has(kind)) return this.deployments.apply(kind, forMs, random)
+    if (this.#isOfStore(kind)) {
+      world.count(`fault: ${kind}`)
+      return this.#ofStore[kind](forMs, random)
+    }
     const runs = world.active.filter(({ readyMs }) => readyMs < NEVER)
     random.shuffle(runs)
     const other = runs.find(({ role }) => role === 'service')
@@ -133,6 +151,10 @@ export class Faults {
     if (workers.length > 0) cluster.blockInbound(workers)
   }
 
+  #isOfStore(kind: FaultKind): kind is StoreFault {
+    return kind in this.#ofStore
+  }
+
   // ---- processes ----------------------------------------------------------------------
 
   /** Starts a process that makes calls at once, while it joins. */
@@ -141,7 +163,7 @@ export class Faults {
     host = firstHostOf(this.#world.plan, name),
   ): Run {
     const world = this.#world
-    const options = optionsOf(world.plan, name, host, world.log.loggerOf)
+    const options = optionsOf(world.plan, name, host, world.log.loggerOf, world.database)
     const run = world.add(world.cluster.start(name, options), host)
     this.shapeNetwork()
     world.act(run)
@@ -164,12 +186,34 @@ export class Faults {
       const host = how === 'move' ? `${victim.host} at ${nowMs}` : victim.host
       // The fault that made a process leave also decides whether it returns.
       if (victim.stopMs === NEVER) cluster.after(downMs, () => this.#start(victim.name, host))
-      victim.stopMs = Math.min(victim.stopMs, nowMs)
-      victim.exitMs = nowMs
-      victim.isKilled = true
-      victim.isRefusing = how === 'kill'
-      cluster[how === 'kill' ? 'kill' : 'crash'](victim.name)
+      this.#end(victim, how === 'kill' ? 'kill' : 'crash')
     }
+  }
+
+  #end(victim: Run, how: 'kill' | 'crash'): void {
+    const { cluster, nowMs } = this.#world
+    victim.stopMs = Math.min(victim.stopMs, nowMs)
+    victim.exitMs = nowMs
+    victim.isKilled = true
+    victim.isRefusing = how === 'kill'
+    cluster[how](victim.name)
+  }
+
+  /** Ends all processes. After `downMs`, others with new names take their places, the workers last. */
+  async #stopAll(isClean: boolean, downMs: number): Promise<void> {
+    const world = this.#world
+    const { cluster, nowMs: atMs, runs } = world
+    const old = runs.filter(({ stopMs }) => stopMs === NEVER)
+    if (isClean) await Promise.all(old.map((run) => this.#leave(run)))
+    const latest = runs.filter(({ stopMs }) => stopMs === NEVER)
+    for (const run of runs) if (run.exitMs === NEVER) this.#end(run, 'kill')
+    world.stops.push({ atMs, endMs: world.nowMs, isClean })
+    const gone = [...new Set([...old, ...latest])]
+    // A later moment tells the new processes from the old ones.
+    cluster.after(downMs + 1, () => {
+      for (const { name } of [...gone.filter(votes), ...gone.filter((run) => !votes(run))])
+        this.#start(successorOf(name, namesOf(runs)))
+    })
   }
 
   /** Makes some last calls, and leaves without awaiting them. The process exits `lingerMs` after its leave. */
@@ -179,7 +223,9 @@ export class Faults {
     run.stopMs = world.nowMs
     const call = world.call(run, 'leave', () => run.node.leave())
     await run.node.closed
-    world.checkTime('leave ends in time', call, world.nowMs, LEAVE_MS + 3 * run.turnMs)
+    const isDatabaseLate = world.database?.troubles.some(({ toMs }) => toMs > call.atMs)
+    const limitMs = LEAVE_MS + (isDatabaseLate ? LAST_WRITE_MS : 0) + 3 * run.turnMs
+    world.checkTime('leave ends in time', call, world.nowMs, limitMs)
     if (lingerMs > 0) await world.sleep(run, lingerMs)
     if (run.exitMs < NEVER) return
     run.exitMs = world.nowMs

@@ -2,6 +2,7 @@
 
 import type { Logger } from 'hearsay'
 import type { SimNodeOptions } from 'hearsay/testing'
+import type { Database } from './database.ts'
 import type { Plan, Role } from './plan.ts'
 
 export type LoggerOf = (name: string) => Logger
@@ -42,6 +43,7 @@ export function optionsOf(
   name: string,
   host: string,
   loggerOf: LoggerOf,
+  database?: Database,
 ): SimNodeOptions {
   const { isEncrypted, hasTinyLimits, payloadCopies, network } = plan
   return {
@@ -51,6 +53,7 @@ export function optionsOf(
     tcpOnly: network === 'tcp-only',
     outboundOnly: roleOf(plan, name) === 'worker',
     ...(isEncrypted && { keyring: [new Uint8Array(16).fill(1)] }),
+    ...(database && { state: { store: database.store } }),
     limits: {
       ...(hasTinyLimits && TINY_LIMITS),
       ...(payloadCopies !== undefined && { payloadCopies, relayedBytes: 1 }),

@@ -3,6 +3,7 @@
 
 import { Random } from 'hearsay/core'
 import { simCluster } from 'hearsay/testing'
+import { Database } from './database.ts'
 import { Faults } from './faults.ts'
 import { Log } from './log.ts'
 import { isWide, type Plan, pick, WITHOUT_CALLS } from './plan.ts'
@@ -30,7 +31,9 @@ const REST_MS = 40_000
 export async function runPlan(plan: Plan, loggerOf?: LoggerOf): Promise<Outcome> {
   const { nodes, seed, delayMs, seeds = 'name', splitBrain } = plan
   const log = new Log(loggerOf)
-  const options = (name: string) => optionsOf(plan, name, firstHostOf(plan, name), log.loggerOf)
+  const database = plan.workloads.includes('stored') ? new Database() : undefined
+  const options = (name: string) =>
+    optionsOf(plan, name, firstHostOf(plan, name), log.loggerOf, database)
   const cluster = await simCluster({
     nodes,
     seed,
@@ -40,7 +43,7 @@ export async function runPlan(plan: Plan, loggerOf?: LoggerOf): Promise<Outcome>
     ...(splitBrain && { splitBrain }),
   })
   log.nowMs = () => cluster.nowMs
-  const world = new World(cluster, plan, log)
+  const world = new World(cluster, plan, log, database)
   // Each workload has its own random numbers, so leaving one out changes little for the others.
   for (const [index, [name, make]] of Object.entries(WORKLOADS).entries()) {
     if (plan.workloads.includes(name))

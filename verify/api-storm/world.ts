@@ -6,6 +6,7 @@ import type { Random } from 'hearsay/core'
 import type { SimCluster } from 'hearsay/testing'
 import { Splits } from '../support/splits.ts'
 import type { Check } from './coverage.ts'
+import type { Database } from './database.ts'
 import type { Log } from './log.ts'
 import { isShort, KNOWN_MS, meetsJoin, type Outage, touches } from './outages.ts'
 import type { Fault, Plan, Role } from './plan.ts'
@@ -72,6 +73,15 @@ export interface Struck extends Pick<Fault, 'kind' | 'forMs'> {
   readonly other: Run
 }
 
+/** A stop of all members. */
+interface FullStop {
+  readonly atMs: number
+  /** When the last of them had ended. */
+  readonly endMs: number
+  /** They have left. */
+  readonly isClean: boolean
+}
+
 /** A recorded call of the API. */
 export interface Call<T> {
   readonly id: number
@@ -121,6 +131,9 @@ export class World {
   readonly cluster: SimCluster
   readonly plan: Plan
   readonly log: Log
+  /** The `state.store` of all members, in plans with the workload `stored`. */
+  readonly database: Database | undefined
+  readonly stops: FullStop[] = []
   readonly runs: Run[] = []
   readonly calls: Call<unknown>[] = []
   readonly workloads: Workload[] = []
@@ -138,10 +151,11 @@ export class World {
   /** The storm had to stand in for service discovery. */
   wasJoinedByHand = false
 
-  constructor(cluster: SimCluster, plan: Plan, log: Log) {
+  constructor(cluster: SimCluster, plan: Plan, log: Log, database?: Database) {
     this.cluster = cluster
     this.plan = plan
     this.log = log
+    this.database = database
     this.splits = new Splits(cluster)
     this.slackMs = SLACK_TURNS * Math.max(0, ...(plan.turnsMs ?? []))
   }

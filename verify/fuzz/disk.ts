@@ -7,6 +7,7 @@ import {
   encodeRecord,
   type KeptRecord,
   type Random,
+  type RowRecord,
   recover,
 } from '../../src/core/index.ts'
 
@@ -41,7 +42,15 @@ const RECORDS: readonly Uint8Array[] = (
     { record: 'seen', copy: COPY, base: 1, gcFloor: 0, emptyDay: undefined },
     { record: 'forgotten', copy: COPY, key: 'rkv\u0000y' },
     { record: 'dropped', copy: COPY },
-  ] satisfies readonly KeptRecord[]
+    {
+      record: 'row',
+      table: 'token',
+      key: '',
+      atMs: 1_700_000_000_000,
+      endsMs: 1_700_000_001_000,
+      text: '7',
+    },
+  ] satisfies readonly (KeptRecord | RowRecord)[]
 ).map(encodeRecord)
 
 /** A damaged file, made from any `bytes`. */
@@ -52,7 +61,7 @@ export function bentFile(bytes: Uint8Array, random: Random, mutate: Mutate): Uin
     const payload = mutate(record.subarray(FRAME_HEAD_BYTES))
     return encodeFrame({ type: record[FRAME_HEAD_BYTES - 1] ?? 0, payload })
   })
-  const strange = encodeFrame({ type: random.below(14), payload: bytes.subarray(0, 300) })
+  const strange = encodeFrame({ type: random.below(15), payload: bytes.subarray(0, 300) })
   return joined([HEAD, ...records, strange])
 }
 

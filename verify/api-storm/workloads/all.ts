@@ -41,6 +41,7 @@ import { shards } from './shards.ts'
 import { singletons } from './singletons.ts'
 import { drawSlowMember, slowMember } from './slow-member.ts'
 import { starts } from './starts.ts'
+import { drawStorePlan, stored } from './stored.ts'
 import { topics } from './topics.ts'
 import { transport } from './transport.ts'
 import { warnings } from './warnings.ts'
@@ -76,15 +77,22 @@ export const WORKLOADS: Readonly<Record<string, MakeWorkload>> = {
   causality,
   shards,
   effects,
+  stored,
 }
 
 const OF_JOBS = ['jobs', 'singletons', 'locks', 'owners', 'limits', 'quorums', 'handles', 'shards']
 const OF_DEPLOYMENTS = ['starts', 'handlers', 'long-runs', 'schedules', 'contention']
 const USUAL = Object.keys(WORKLOADS).filter(
   (name) =>
-    ![...OF_DEPLOYMENTS, 'slow-member', 'histories', 'handovers', 'causality', 'effects'].includes(
-      name,
-    ),
+    ![
+      ...OF_DEPLOYMENTS,
+      'slow-member',
+      'histories',
+      'handovers',
+      'causality',
+      'effects',
+      'stored',
+    ].includes(name),
 )
 
 /** The smaller groups have storms of their own, because steady traffic hides faults of idle connections. */
@@ -108,6 +116,7 @@ const GROUPS = {
     ['histories', 'jobs', 'singletons', 'locks', 'channels', 'limits'],
   ],
   causality: [drawSmallPlan, ['causality']],
+  stored: [drawStorePlan, ['stored']],
   deployments: [drawDeployment, [...OF_DEPLOYMENTS, 'jobs', 'singletons', 'shards']],
   'slow-start': [drawSlowStart, ['starts']],
   'failed-start': [drawFailedStart, ['starts']],
@@ -124,12 +133,13 @@ export const NAMED_GROUPS: readonly Group[] = [
   'slow-member',
   'slow-start',
   'failed-start',
+  'stored',
 ]
 
 /** The length is prime to 10, since the last digit of a seed decides its network. */
 const IN_TURN: readonly Group[] = ['all', 'messages', 'all', 'jobs', 'all', 'messages', 'jobs']
 
-/** Each seed is played with one group on a small cluster, on a larger one or with deployments, with changes of the council, and with scheduled jobs. */
+/** Each seed is played with one group on a small cluster, on a larger one or with deployments, with changes of the council, with a store, and with scheduled jobs. */
 export function groupsOf(seed: number): readonly Group[] {
   const first = IN_TURN[seed % IN_TURN.length] ?? 'all'
   const second = seed % 3 === 0 ? 'deployments' : seed % 13 === 0 ? 'wide' : 'large'
@@ -138,7 +148,18 @@ export function groupsOf(seed: number): readonly Group[] {
   const start = seed % 4 === 0 ? 'slow-start' : seed % 4 === 2 ? 'failed-start' : undefined
   const history = Math.floor(seed / 2) % 2 === 0 ? 'histories' : 'mixed-histories'
   return (
-    [first, second, rare, beside, start, 'council', 'causality', 'effects', history] as const
+    [
+      first,
+      second,
+      rare,
+      beside,
+      start,
+      'council',
+      'causality',
+      'effects',
+      'stored',
+      history,
+    ] as const
   ).filter((group) => group !== undefined)
 }
 
