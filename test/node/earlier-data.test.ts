@@ -6,8 +6,11 @@ import { cp } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { afterEach, expect, test } from 'vitest'
+import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
+import { jobHistory } from '../../src/adapters/once.ts'
 import { codecs, createNode, type Node } from '../../src/index.ts'
+
+const FORMAT_3_WRITTEN_MS = Date.parse('2027-01-05T17:50:00Z')
 
 const open: Node[] = []
 const folders: string[] = []
@@ -34,7 +37,7 @@ async function copyOf(format: number): Promise<string> {
   return copy
 }
 
-test.each([1, 2])('format %i is read with every value, and accepts new ones', async (format) => {
+test.each([1, 2, 3])('format %i is read with every value, and accepts new ones', async (format) => {
   const folder = await copyOf(format)
   const { state } = await reopen(folder)
   const own = state.of('keeper')
@@ -44,7 +47,7 @@ test.each([1, 2])('format %i is read with every value, and accepts new ones', as
   const config = state.map<unknown>('config')
   expect(config.entries().map(({ key, value }) => [key, value])).toEqual([
     ['größe', 'groß ✓'],
-    ...(format === 2 ? [['has-guest', true]] : []),
+    ...(format > 1 ? [['has-guest', true]] : []),
     ['limit', 20],
   ])
   expect(state.map('notes', { codec: codecs.text() }).get('a')).toBe('plain text')
@@ -64,8 +67,19 @@ test.each([1, 2])('format %i is read with every value, and accepts new ones', as
   expect(again.state.map('many').entries().length).toBe(500)
 })
 
-test('format 2 also keeps what a former member wrote and deleted', async () => {
-  const { state } = await reopen(await copyOf(2))
+test.each([2, 3])('format %i also keeps what a former member wrote and deleted', async (format) => {
+  const { state } = await reopen(await copyOf(format))
   expect(state.map('guests').entries()).toMatchObject([{ key: 'kept', value: 'yes' }])
   expect(state.counter('guest-visits').value).toBe(3)
+})
+
+test('format 3 also keeps a finished job key, and the history of a scheduled job', async () => {
+  // Both end some weeks after the file was written.
+  vi.useFakeTimers({ now: FORMAT_3_WRITTEN_MS + 60_000, toFake: ['Date'] })
+  onTestFinished(() => void vi.useRealTimers())
+  const node = await reopen(await copyOf(3))
+  expect(await node.claim('welcome', { ttlMs: 1000 })).toBe(false)
+  expect(await jobHistory(node, 'report')).toMatchObject({
+    last: { member: 'keeper', result: 'succeeded' },
+  })
 })

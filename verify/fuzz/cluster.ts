@@ -3,7 +3,7 @@
 
 import { inspect } from 'node:util'
 import { Random } from 'hearsay/core'
-import { type SimCluster, type SimNodeOptions, simCluster } from 'hearsay/testing'
+import { type SimCluster, type SimNodeOptions, simCluster, virtualStore } from 'hearsay/testing'
 import { type Act, startApplication } from './application.ts'
 import { pick } from './damage.ts'
 import { RARE_MESSAGES } from './rare-messages.ts'
@@ -62,7 +62,9 @@ export async function fuzzCluster(seed: number, samples: Samples): Promise<Clust
 async function runCluster(seed: number, tap: Tap): Promise<readonly string[]> {
   const problems: string[] = []
   const report = (problem: unknown) => void problems.push(inspect(problem))
-  const cluster = await simCluster({ nodes: 4, seed, options: (name) => optionsOf(name, report) })
+  const state = { store: virtualStore() }
+  const options = (name: string) => ({ ...optionsOf(name, report), state })
+  const cluster = await simCluster({ nodes: 4, seed, options })
   const removeTaps = installTaps(withLimit(tap))
   process.on('unhandledRejection', report)
   await playRounds(cluster, report).catch(report)
