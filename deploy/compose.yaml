@@ -10,6 +10,7 @@ services:
       NODE_OPTIONS: --max-old-space-size=160 --max-semi-space-size=4
       HEARSAY_LABEL: shop
       HEARSAY_JOIN: dns:agent # all containers of this service
+      HEARSAY_DURABILITY: none # /tmp is too small for a data folder
     restart: unless-stopped
     stop_grace_period: 15s # a goodbye takes 5 seconds at most
     read_only: true

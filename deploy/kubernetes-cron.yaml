@@ -1,4 +1,4 @@
-# A script that joins the cluster once a night. It needs kubernetes/gossip.yaml and kubernetes/store.yaml.
+# A script that joins the cluster once a night. It needs kubernetes/gossip.yaml and your running service.
 # Replace the image with yours. README.md in this folder has the script.
 apiVersion: batch/v1
 kind: CronJob
@@ -33,7 +33,7 @@ spec:
               image: shop:1
               command: [node, cron.mjs]
               env:
-                - { name: HEARSAY_JOIN, value: "dns:hearsay-store" } # without store.yaml: dns:gossip
+                - { name: HEARSAY_JOIN, value: "dns:gossip" }
                 - name: HEARSAY_KEY
                   valueFrom: { secretKeyRef: { name: gossip, key: keys } }
               resources:

@@ -33,6 +33,7 @@ spec:
             - { name: NODE_OPTIONS, value: "--max-old-space-size=160 --max-semi-space-size=4" }
             - { name: HEARSAY_LABEL, value: shop }
             - { name: HEARSAY_JOIN, value: "dns:gossip" }
+            - { name: HEARSAY_DURABILITY, value: none } # /tmp is too small for a data folder
             - { name: HEARSAY_KEYRING_FILE, value: /run/secrets/gossip/keys }
             - { name: HEARSAY_HTTP_METRICS, value: "0.0.0.0:9464" } # only probes and metrics
           ports:

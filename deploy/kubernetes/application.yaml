@@ -1,5 +1,5 @@
 # An application that calls createNode, such as examples/cache. Replace the image by yours.
-# Its shared values end with the last pod; examples/service/kubernetes.yaml keeps them.
+# Its shared values end with the last pod, unless it has a store, as in examples/service.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -61,10 +61,10 @@ spec:
             readOnlyRootFilesystem: true
             capabilities: { drop: [ALL] }
           volumeMounts:
-            - { name: tmp, mountPath: /tmp } # commands find the token of `serveAgent` here
+            - { name: tmp, mountPath: /tmp } # has the data folder, and the token of `serveAgent` for commands
       volumes:
         - name: tmp
-          emptyDir: { sizeLimit: 64Mi }
+          emptyDir: { sizeLimit: 256Mi }
 ---
 apiVersion: v1
 kind: Service

@@ -1,4 +1,4 @@
-# Three agents with data folders, so that shared values outlast all pods. Apply it with gossip.yaml.
+# Three agents with data folders, which keep shared values if you have no PostgreSQL. Apply it with gossip.yaml.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:

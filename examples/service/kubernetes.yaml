@@ -1,4 +1,4 @@
-# The service. It needs gossip.yaml and store.yaml of deploy/kubernetes. Replace the image with yours.
+# The service. It needs deploy/kubernetes/gossip.yaml and a PostgreSQL database. Replace the image with yours.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -12,7 +12,7 @@ spec:
     metadata:
       labels: { app: shop, gossip: shop }
     spec:
-      terminationGracePeriodSeconds: 30 # 5 for preStop, 10 for requests, 5 for leave()
+      terminationGracePeriodSeconds: 30 # 5 for preStop, 10 for requests, 5 for leave(), 5 for a slow database
       automountServiceAccountToken: false
       enableServiceLinks: false
       securityContext:
@@ -32,8 +32,9 @@ spec:
             - { name: HOST, value: 0.0.0.0 }
             - { name: PORT, value: "3000" }
             - { name: METRICS_PORT, value: "9464" }
-            # Only the agents: pods that found each other first would start without the stored values.
-            - { name: HEARSAY_JOIN, value: "dns:hearsay-store" }
+            - { name: HEARSAY_JOIN, value: "dns:gossip" }
+            - name: DATABASE_URL # keeps shared values and finished jobs while all pods are down
+              valueFrom: { secretKeyRef: { name: shop, key: database-url } }
             - name: HEARSAY_KEY
               valueFrom: { secretKeyRef: { name: gossip, key: keys } }
             - name: HEARSAY_TOKEN # for the dashboard
@@ -68,7 +69,7 @@ spec:
             - { name: tmp, mountPath: /tmp } # commands find the token of `serveAgent` here
       volumes:
         - name: tmp
-          emptyDir: { sizeLimit: 64Mi }
+          emptyDir: { sizeLimit: 256Mi } # without DATABASE_URL, it also has the data folder
 ---
 apiVersion: v1
 kind: Service

@@ -7,18 +7,22 @@ import { createNode } from 'hearsay'
 import { serveAgent } from 'hearsay/agent'
 import { liveness, metrics, readiness } from 'hearsay/health'
 import { runOnce } from 'hearsay/once'
+import { postgresStore } from 'hearsay/postgres'
+import pg from 'pg'
 import { makeReport, migrate } from './jobs.mjs'
 
-const { HEARSAY_KEY = '', HEARSAY_JOIN = 'localhost', HEARSAY_TOKEN } = process.env
+const { HEARSAY_KEY = '', HEARSAY_JOIN = 'localhost', HEARSAY_TOKEN, DATABASE_URL } = process.env
 const { HOST = 'localhost', PORT = '3000', METRICS_PORT, REPORT_AT = '0 3 * * *' } = process.env
 
 /** @param {AbortSignal} signal Ends the service, also during its start. */
 export async function serve(signal) {
+  const pool = DATABASE_URL && new pg.Pool({ connectionString: DATABASE_URL })
   const node = await createNode({
     label: 'shop', // keeps other clusters out
     keyring: HEARSAY_KEY.trim().split(/[\s,]+/), // the first key encrypts, and all decrypt
     bind: HOST,
     join: HEARSAY_JOIN.split(','),
+    state: pool ? { store: postgresStore(pool) } : {}, // without a database, a folder of this machine
     waitUntilReady: false, // so that `hearsay doctor` can ask this process during its start
   })
   const server = createShop(node)
@@ -44,7 +48,7 @@ export async function serve(signal) {
     schedule?.stop()
     setTimeout(() => server.closeAllConnections(), 10_000).unref() // for requests that never end
     await new Promise((done) => server.close(done))
-    await node.leave()
+    await node.leave() // it writes to the database, so end no pool before
   }
 }
 

@@ -20,6 +20,7 @@ import { HAS_UNIX_SHELL } from '../systems.ts'
 
 const STAND_INS = `
 hearsay() { "${process.execPath}" "${join(root, 'dist/agent/main.js')}" "$@"; }
+cat() { head -c "$LEAVING_BYTES" "$@"; }
 inside() {
   if [ "$2" = doctor ]; then echo 'ok  disk  the data folder is written on hearsay-store-0'; return; fi
   for word; do shift; set -- "$@" "$(echo "$word" | sed 's|/data/hearsay|volume|g')"; done
@@ -42,7 +43,10 @@ beforeAll(async () => {
   whole = await stateFileOf({ name: 'hearsay-store-0', label: 'shop' }, 200)
 })
 
-function runBlock(holding: string, given: { local: Buffer; volume: Buffer; arriving?: number }) {
+function runBlock(
+  holding: string,
+  given: { local: Buffer; volume: Buffer; arriving?: number; leaving?: number },
+) {
   const folder = mkdtempSync(join(tmpdir(), 'hearsay-restore-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const [local, volume] = [join(folder, 'hearsay.state'), join(folder, 'volume/hearsay.state')]
@@ -51,7 +55,12 @@ function runBlock(holding: string, given: { local: Buffer; volume: Buffer; arriv
   writeFileSync(volume, given.volume)
   const { code = 'false' } =
     page('deploy/README.md').blocks.find((block) => block.code.includes(holding)) ?? {}
-  const env = { PATH: process.env.PATH, ARRIVING_BYTES: String(given.arriving ?? 1e9) }
+  const env = {
+    PATH: process.env.PATH,
+    HEARSAY_DATA_DIR: 'volume',
+    ARRIVING_BYTES: String(given.arriving ?? 1e9),
+    LEAVING_BYTES: String(given.leaving ?? 1e9),
+  }
   const { status, stdout } = spawnSync('sh', ['-c', `${STAND_INS}\n${code}`], { cwd: folder, env })
   const calls = existsSync(join(folder, 'calls')) ? readFileSync(join(folder, 'calls'), 'utf8') : ''
   const files = { local: readFileSync(local), volume: readFileSync(volume) }
@@ -65,14 +74,20 @@ describe.runIf(HAS_UNIX_SHELL).each([
 ])('with %s', (_, backup, restore) => {
   const damaged = () => CHANGES['Windows line ends'](whole)
 
-  test('a backup prints the number of its values', () => {
-    const out = expect.stringContaining('200 shared values')
+  test('a backup has all values, and only its owner can read it', () => {
+    const out = expect.stringMatching(/hearsay\.new.* 200 shared values/)
     const result = runBlock(backup, { local: OLD, volume: whole })
-    expect(result).toMatchObject({ status: 0, out, local: whole })
+    expect(result).toMatchObject({ status: 0, out })
+    expect(result.local).not.toEqual(OLD)
     expect(result.modes[0]).toBe(0o600)
   })
 
-  test('a damaged copy does not replace the earlier backup', () => {
+  test('a copy that is cut on its way does not replace the earlier backup', () => {
+    const result = runBlock(backup, { local: OLD, volume: whole, leaving: 1000 })
+    expect(result).toMatchObject({ status: 1, local: OLD })
+  })
+
+  test('a damaged file does not replace the earlier backup', () => {
     const result = runBlock(backup, { local: OLD, volume: damaged() })
     expect(result).toMatchObject({ status: 1, local: OLD })
   })

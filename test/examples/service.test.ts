@@ -3,7 +3,10 @@
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { connect } from 'node:net'
+import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { stateIn } from '../systems.ts'
+import { Postgres } from './postgres/server.ts'
 import { Copy } from './support/copy.ts'
 
 const copy = new Copy('service')
@@ -32,6 +35,27 @@ test('processes that encrypt with different keys of one secret are one cluster',
   await using second = start({ HEARSAY_KEY: `${OTHER_KEY}, ${KEY}`, PORT: '3002' })
   await second.prints(/serves/)
   expect(await (await fetch('http://localhost:3002/sale')).text()).toBe('sale: true\n')
+})
+
+test('with a database, the flag outlasts a kill of all processes and their folders', async () => {
+  await using database = new Postgres()
+  await database.create()
+  const startAnew = (folder: string) =>
+    start({
+      ...database.env,
+      DATABASE_URL: 'postgres:///postgres',
+      ...stateIn(join(copy.folder, folder)),
+    })
+  await using first = startAnew('first')
+  await first.prints(/serves/)
+  await fetch('http://localhost:3001/sale', { method: 'PUT' })
+  first.signal('SIGKILL')
+  await first.status()
+  await using second = startAnew('second')
+  await second.prints(/serves/)
+  expect(await (await fetch('http://localhost:3001/sale')).text()).toBe('sale: true\n')
+  second.signal('SIGTERM')
+  expect(await second.status()).toBe(0)
 })
 
 test('it does not start without a key', async () => {

@@ -1,6 +1,6 @@
 // The operations, by the steps of the manual. Each begins and ends with three ready pods of both kinds.
 
-import { readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { renameSync, rmSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type Cluster, newKey } from './cluster.ts'
 import { cpuMsOf, limitCpu } from './cpu-limit.ts'
@@ -97,13 +97,14 @@ export const OPERATIONS: Readonly<Record<string, (cluster: Cluster) => Promise<v
 
   /** The flag is cleared after the backup, and must be back after the restore. */
   async restore(cluster) {
-    const file = `${cluster.oldest('store').dataDir}/hearsay.state`
+    const first = cluster.oldest('store')
+    const backup = `${first.dataDir}/backup`
     const others = cluster.all('store').slice(1)
-    const backup = readFileSync(file)
+    await first.hearsay(['data', 'backup', backup])
     await cluster.oldest('shop').ask('3000/sale', 'DELETE')
     await sleep(2000)
     await cluster.end(cluster.pods, 'SIGTERM')
-    writeFileSync(file, backup)
+    renameSync(backup, `${first.dataDir}/hearsay.state`)
     for (const { dataDir } of others) rmSync(dataDir, { recursive: true })
     await cluster.startAgents()
     await cluster.ready(...(await cluster.createShops()))

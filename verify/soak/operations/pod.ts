@@ -50,10 +50,11 @@ export class Pod {
     this.#folder = folder
     const [HOME, TMPDIR] = [`${folder}/home`, `${folder}/tmp/${number}`]
     for (const path of [HOME, TMPDIR]) mkdirSync(path, { recursive: true })
+    // The shop has no database here, so it follows the manual's steps for agents with volumes.
     const own =
       kind === 'store'
         ? { HEARSAY_NAME: name, HEARSAY_DATA_DIR: this.dataDir }
-        : { REPORT_AT: `*/${REPORT_EVERY_S} * * * * *` }
+        : { HEARSAY_JOIN: 'dns:hearsay-store', REPORT_AT: `*/${REPORT_EVERY_S} * * * * *` }
     this.#env = { PATH: process.env.PATH ?? '', HOME, TMPDIR }
     Object.assign(this.#env, variablesOf(KINDS[kind].manifest), own)
   }
