@@ -2,13 +2,11 @@
 
 import { createServer } from 'node:http'
 import { createNode } from 'hearsay'
-import { createNodeIn } from './data-folders.mjs'
 
-const { DATA, PORT = '3000' } = process.env
+const { PORT = '3000' } = process.env
 
 // Each worker takes a gossip port of its own, from 7946 on.
-const options = { label: 'visits', bind: 'localhost', join: 'localhost' }
-const node = await (DATA ? createNodeIn(DATA, options) : createNode(options))
+const node = await createNode({ label: 'visits', bind: 'localhost', join: 'localhost' })
 node.on('member-failed', ({ why }) => console.log(`${node.name}: ${why.advice}`))
 const visits = node.state.counter('visits')
 

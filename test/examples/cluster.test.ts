@@ -1,12 +1,11 @@
 // The example of workers on one port: a reload replaces all of them, and nobody notices.
 
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { beforeEach, expect, onTestFinished, test } from 'vitest'
 import { Copy } from './support/copy.ts'
 
 const copy = new Copy('cluster')
+beforeEach(() => copy.run('npx hearsay data reset --yes'))
 
 test('a reload loses no request and no visit, and no worker is called failed', async () => {
   await using visits = copy.start(copy.steps[0])
@@ -32,9 +31,8 @@ test('a reload loses no request and no visit, and no worker is called failed', a
   expect(visits.output).not.toMatch(/crashed/)
 })
 
-test('with data folders, the count survives a reload and then a stop of all workers', async () => {
-  const env = { PORT: '0', WORKERS: '1', DATA: mkdtempSync(join(tmpdir(), 'hearsay-visits-')) }
-  onTestFinished(() => rmSync(env.DATA, { recursive: true }))
+test('the count survives a reload and then a stop of all workers', async () => {
+  const env = { PORT: '0', WORKERS: '1' }
   for (const count of [1, 2]) {
     await using visits = copy.start('node main.mjs', env)
     const [url = ''] = await visits.prints(/(http:\S+)/)
