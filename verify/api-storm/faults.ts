@@ -199,12 +199,12 @@ export class Faults {
     cluster[how](victim.name)
   }
 
-  /** Ends all processes. After `downMs`, others with new names take their places, the workers last. */
+  /** Ends all processes; a paused one cannot leave. After `downMs`, others with new names take their places, the workers last. */
   async #stopAll(isClean: boolean, downMs: number): Promise<void> {
     const world = this.#world
     const { cluster, nowMs: atMs, runs } = world
     const old = runs.filter(({ stopMs }) => stopMs === NEVER)
-    if (isClean) await Promise.all(old.map((run) => this.#leave(run)))
+    if (isClean) await Promise.all(world.active.map((run) => this.#leave(run)))
     const latest = runs.filter(({ stopMs }) => stopMs === NEVER)
     for (const run of runs) if (run.exitMs === NEVER) this.#end(run, 'kill')
     world.stops.push({ atMs, endMs: world.nowMs, isClean })

@@ -49,6 +49,8 @@ export function drawStorePlan(seed: number, workloads: readonly string[]): Plan 
     ...drawPlan(seed + 0.2e9, workloads),
     seed,
     nodes: 1 + random.below(5),
+    // Fixed seeds could not list the processes with new names.
+    seeds: 'name',
     hasTinyLimits: false,
     payloadCopies: undefined,
     faults: [...faults, { ...last, forMs: 0, seed }],
