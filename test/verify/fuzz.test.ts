@@ -48,6 +48,6 @@ test("every type of hearsay's own messages is accepted with damage", () => {
 test('the cluster sends every internal request and event', () => {
   const sent = [...samples.keys()].map((kind) => kind.replace(/^(link \d+|event) /, ''))
   const names = namesIn(['host', 'adapters'], /(?:[A-Z] =|name:) '(hearsay[: ][a-z -]+)'/g)
-  const tagOfNextJs = 'hearsay:all'
-  expect(names.filter((name) => !sent.includes(name))).toEqual([tagOfNextJs])
+  const [tagOfNextJs, nameOfLock] = ['hearsay:all', 'hearsay:majority']
+  expect(names.filter((name) => !sent.includes(name)).sort()).toEqual([tagOfNextJs, nameOfLock])
 })

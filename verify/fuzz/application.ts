@@ -9,6 +9,7 @@ import { socketIoAdapter } from 'hearsay/socketio'
 import type { SimCluster } from 'hearsay/testing'
 import { Revalidations } from '../../src/adapters/next/revalidations.ts'
 import { surveyOf } from '../../src/agent/activity/survey.ts'
+import { AS_INTERNAL } from '../../src/host/base/reserved-names.ts'
 import { PAYLOAD_ID as ID } from './rare-messages.ts'
 
 /** Makes one round of calls. `peer` is another member. */
@@ -40,6 +41,7 @@ const RARE_REQUESTS = {
     { job: 'other', plannedMs: 0, ttlMs: 1000, ageMs: 5, starts: 1, leaves: 1, runner: 'gone' },
   ],
   'hearsay:schedule-history': '"other"',
+  'hearsay:await-table': 'limits',
   'hearsay:caught-up': '',
   'hearsay:founded': '',
   'hearsay:blocks': '',
@@ -84,6 +86,7 @@ function messages(node: Node, work: () => Promise<string>): Act {
       ...topics.flatMap((topic) => [text, 'tea', 'milk'].map((one) => topic.publish(one))),
     ]),
     channel.send(peer, '', { headers: { trace: '1' } }),
+    node.broadcast('hearsay:trace', '', AS_INTERNAL),
     node.send(peer, Uint8Array.of(0xe7)),
     node.send(peer, Uint8Array.of(1), { reliable: true }),
     node.request({}, 'work'),

@@ -15,6 +15,7 @@ import { decodeTableMessage } from '../../src/core/wire/table-messages.ts'
 import { decodeTags } from '../../src/core/wire/tags.ts'
 import { decodeTunnelHello } from '../../src/core/wire/tunnel-hello.ts'
 import { decodeWitnessMessage } from '../../src/core/wire/witness-messages.ts'
+import { decodeMarks } from '../../src/core/wire/write-marks.ts'
 import { payloadText } from '../../src/host/base/payload.ts'
 import {
   decodeIds,
@@ -56,6 +57,7 @@ const DECODERS: Readonly<Record<string, readonly [kinds: string, decode: Decode]
   decodeUpdate: ['link 6', (bytes) => decodeUpdate(bytes.subarray(1))],
   decodeHeaders: ['link 8', decodeHeaders],
   decodeSequence: ['link 10', decodeSequence],
+  decodeMarks: ['link 18', (bytes) => decodeMarks('a', bytes.subarray(1))],
   decodeBatch: ['event hearsay:topics', decodeBatch],
   decodeLine: ['value hearsay.presence', (bytes) => decodeLine(payloadText(bytes))],
   decodeIds: ['referral', (bytes) => decodeIds(payloadText(bytes))],
