@@ -5,6 +5,7 @@ import { once } from 'node:events'
 import { createServer, type RequestListener, type Server } from 'node:http'
 import { afterEach, describe, expect, test } from 'vitest'
 import { z } from 'zod'
+import { virtualStore } from '../../src/testing/index.ts'
 import { Machine } from './machine.ts'
 import { type Block, examples, guideProgram as guide, page, programOf } from './pages.ts'
 
@@ -202,13 +203,21 @@ describe('examples of other pages that start a node', () => {
   const startsNode = ({ page: path, code }: Block) =>
     /^import .*createNode.* from 'hearsay'$/m.test(code) && !hasOwnTests.test(path)
   const serveAgent = async () => ({ link: 'http://127.0.0.1:7980/#token=secret' })
+  class Pool {
+    async end() {}
+  }
 
   test.each(examples().filter(startsNode))('$page:$line runs', async (example) => {
     const env = { HEARSAY_KEY: Buffer.alloc(32, 7).toString('base64') }
     const { servers, http } = fakeHttp()
     const machine = machineOf({
       env,
-      modules: { 'hearsay/agent': { serveAgent }, 'node:http': http },
+      modules: {
+        'hearsay/agent': { serveAgent },
+        'node:http': http,
+        'hearsay/postgres': { postgresStore: virtualStore },
+        pg: { Pool },
+      },
     })
     const terminal = await machine.open(example)
     await terminal.starts()

@@ -86,7 +86,7 @@ function messages(node: Node, work: () => Promise<string>): Act {
       ...topics.flatMap((topic) => [text, 'tea', 'milk'].map((one) => topic.publish(one))),
     ]),
     channel.send(peer, '', { headers: { trace: '1' } }),
-    node.broadcast('hearsay:trace', '', AS_INTERNAL),
+    node.broadcast('hearsay:trace', 'released run', AS_INTERNAL),
     node.send(peer, Uint8Array.of(0xe7)),
     node.send(peer, Uint8Array.of(1), { reliable: true }),
     node.request({}, 'work'),
