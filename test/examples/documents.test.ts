@@ -11,6 +11,8 @@ import type { Example } from './support/example.ts'
 const recipe = (language: string) =>
   page('docs/guide/sharding.md').blocks.find((block) => block.language === language)?.code ?? ''
 
+const OUTCOME = /^(confirmed|failed) /
+
 const copy = new Copy('service')
 let db: Postgres
 let pods: Example[]
@@ -70,9 +72,10 @@ test('an owner that is paused beyond its lease overwrites nothing, and the docum
   const [owner, other] = pods as [Example, Example]
   owner.type('own plan late')
   const [id] = await owner.prints(/^owns (.*)/)
-  const edit = (pod: Example, line: string) => {
+  const edit = async (pod: Example, line: string) => {
+    const earlier = await pod.prints(OUTCOME, 0)
     pod.type(`edit ${id} ${line}`)
-    return pod.prints(new RegExp(`^(confirmed|failed) ${line}`))
+    return (await pod.prints(OUTCOME, earlier.length + 1)).slice(-1)
   }
   expect(await edit(owner, 'first')).toEqual(['confirmed'])
   const late = edit(owner, 'late')

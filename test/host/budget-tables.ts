@@ -94,6 +94,14 @@ export const TABLES: Readonly<Record<string, Table>> = {
       return async (at) => stops.push(node.singleton(`device ${at}`, ignore))
     },
   },
+  'keyed requests that wait for their turn': {
+    isAlone: true,
+    prepare(node, _, signal) {
+      const ended = new Promise((end) => signal.addEventListener('abort', end))
+      node.onRequest('turn', () => ended.then(() => ''), { inTurn: true })
+      return (at) => node.request({ key: `room ${at % 10}` }, 'turn', at)
+    },
+  },
   'hanging scheduled runs': hangingRuns({}),
   'hanging scheduled runs with takeOver and noOverlap': hangingRuns({
     takeOver: true,
