@@ -43,7 +43,7 @@ export const COST_BYTES = {
 export const CALL_BYTES = {
   broadcast: 3072,
   write: 512,
-  'write with acks': 4608,
+  'write with acks': 2304,
   'state.sync': 3072,
   'state.ready': 7168,
   'state.compare': 3072,
