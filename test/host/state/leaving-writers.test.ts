@@ -1,6 +1,7 @@
 // A writer that leaves passes its writes on to members that stay, or reports that it could not.
 
 import { expect, test, vi } from 'vitest'
+import { expressStore } from '../../../src/adapters/limits.ts'
 import type { Node } from '../../../src/index.ts'
 import { simCluster } from '../../../src/testing/index.ts'
 
@@ -107,4 +108,15 @@ test('a leave beside a blocked partner resolves if that has confirmed everything
   await cluster.run(1000)
   cluster.freeze('n2', 20_000)
   await cluster.complete(node.leave())
+})
+
+test('a leave rejects if no member has taken its counts of rate limits', async () => {
+  await using cluster = await simCluster({ nodes: 2, options: { logger: false } })
+  const [store] = cluster.nodes.map((node) => expressStore(node, 'api'))
+  store?.init({ windowMs: 60_000 })
+  await cluster.run(1000)
+  cluster.freeze('n2', 20_000)
+  await cluster.complete(Promise.all(['a', 'b', 'c', 'd'].map((key) => store?.increment(key))))
+  const leave = cluster.node('n1').leave({ timeoutMs: 1000 })
+  await expect(cluster.complete(leave)).rejects.toThrow('counts of rate limits')
 })
