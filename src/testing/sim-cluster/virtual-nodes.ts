@@ -8,6 +8,7 @@ import {
   type Millis,
   Random,
 } from '../../core/index.ts'
+import type { StateStore } from '../../host/api/store-api.ts'
 import { bindContext } from '../../host/base/async/context.ts'
 import { readKeyText } from '../../host/base/key-text.ts'
 import { throwIfAborted } from '../../host/base/signals.ts'
@@ -99,7 +100,10 @@ export class VirtualNodes {
       waitUntilReady,
       splitBrain: own.splitBrain ?? this.#parts.plan.splitBrain,
       signal: own.signal,
-      state: own.state && { ...own.state, durability: own.state.durability ?? 'async' },
+      state: own.state && {
+        durability: own.state.durability ?? 'async',
+        store: own.state.store && untilCrash(own.state.store, () => entry.fate === 'crashed'),
+      },
       tracing: own.tracing,
       readKey: readKeyText,
       clock: process.clock,
@@ -252,6 +256,15 @@ export class VirtualNodes {
           detail: 'no node of the cluster has this name',
         })),
     }
+  }
+}
+
+/** A crashed node is closed, which stores its last changes. A real process could not, so they go nowhere. */
+function untilCrash(store: StateStore, hasCrashed: () => boolean): StateStore {
+  return {
+    read: (...given) => store.read(...given),
+    begin: (...given) => (hasCrashed() ? Promise.resolve() : store.begin(...given)),
+    append: (...given) => (hasCrashed() ? Promise.resolve(true) : store.append(...given)),
   }
 }
 

@@ -123,6 +123,7 @@ export const stored: MakeWorkload = (world, random) => {
         world.checkThat('cold start ends', 'recovers', start, keysAtReady.has(run), 'never ends')
       }
       for (const job of jobs) checkJob(world, job, restartOf)
+      checkLeaves(world)
       checkSize(world)
     },
   }
@@ -154,6 +155,17 @@ function checkJob(world: World, { calls, startsMs }: Job, restartOf: RestartOf):
   const againMs = startsMs.find((atMs) => atMs > restartMs)
   const text = `runs again at ${Math.round(againMs ?? 0)} ms`
   world.checkThat('finished job outlasts a full stop', 'duplicates', finished, !againMs, text)
+}
+
+/** While the database works, no leave fails to store the rest. */
+function checkLeaves(world: World): void {
+  for (const call of world.calls.filter(({ what }) => what === 'leave')) {
+    const { atMs, error, settledMs } = call
+    const troubles = world.database?.troubles ?? []
+    if (troubles.some(({ fromMs, toMs }) => fromMs <= settledMs && toMs >= atMs)) continue
+    const isStored = !error || Reflect.get(error, 'code') !== 'HEARSAY_DISK_FAILED'
+    world.checkThat('leave stores the rest', 'leave', call, isStored, `rejects: ${error?.message}`)
+  }
 }
 
 /** The writer after the last stop has merged all logs into one. */

@@ -166,6 +166,16 @@ describe('while the database is down', () => {
 })
 
 describe('the database', () => {
+  test('gets nothing more from a virtual node that is killed', async () => {
+    const { cluster, store } = await stored(2)
+    await cluster.run(1000)
+    await flagsAt(cluster, 'n1').set('sale', true)
+    const { bytes } = store
+    for (const name of cluster.names) cluster.kill(name)
+    await cluster.run(1000)
+    expect(store.bytes).toBe(bytes)
+  })
+
   async function callsAmong(nodes: number): Promise<number> {
     const { cluster, store } = await stored(nodes)
     await cluster.run(15_000)
