@@ -111,7 +111,7 @@ const rows: readonly Mutant[] = [
   },
   {
     name: 'leave-keeps-rows',
-    situation: { workloads: ['limits'], faults: [['scale-down', 5000, 0]] },
+    situation: { workloads: ['limits'], faults: [['surge', 8000, 3000]] },
     defect: 'leaves without handing counts over',
     aim: 'delivery',
     patches: [
