@@ -14,6 +14,7 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { backUp } from '../../src/node/backup.ts'
 import { page, root } from '../docs/pages.ts'
 import { CHANGES, stateFileOf } from '../node/state-files.ts'
 import { HAS_UNIX_SHELL } from '../systems.ts'
@@ -24,7 +25,7 @@ cat() { head -c "$LEAVING_BYTES" "$@"; }
 inside() {
   if [ "$2" = doctor ]; then echo 'ok  disk  the data folder is written on hearsay-store-0'; return; fi
   for word; do shift; set -- "$@" "$(echo "$word" | sed 's|/data/hearsay|volume|g')"; done
-  head -c "$ARRIVING_BYTES" | "$@"
+  head -c "$ARRIVING_BYTES" | (export HEARSAY_DATA_DIR=volume; "$@")
 }
 kubectl() {
   echo "$*" >> calls
@@ -38,9 +39,15 @@ docker() {
 const DELETION = /pvc\/|volume rm/
 const OLD = Buffer.from('the earlier file')
 
+let inUse: Buffer
 let whole: Buffer
 beforeAll(async () => {
-  whole = await stateFileOf({ name: 'hearsay-store-0', label: 'shop' }, 200)
+  inUse = await stateFileOf({ name: 'hearsay-store-0', label: 'shop' }, 200)
+  const folder = mkdtempSync(join(tmpdir(), 'hearsay-backup-'))
+  writeFileSync(join(folder, 'hearsay.state'), inUse)
+  await backUp(folder, join(folder, 'backup'), 0)
+  whole = readFileSync(join(folder, 'backup'))
+  rmSync(folder, { recursive: true })
 })
 
 function runBlock(
@@ -57,7 +64,6 @@ function runBlock(
     page('deploy/README.md').blocks.find((block) => block.code.includes(holding)) ?? {}
   const env = {
     PATH: process.env.PATH,
-    HEARSAY_DATA_DIR: 'volume',
     ARRIVING_BYTES: String(given.arriving ?? 1e9),
     LEAVING_BYTES: String(given.leaving ?? 1e9),
   }
@@ -76,14 +82,14 @@ describe.runIf(HAS_UNIX_SHELL).each([
 
   test('a backup has all values, and only its owner can read it', () => {
     const out = expect.stringMatching(/hearsay\.new.* 200 shared values/)
-    const result = runBlock(backup, { local: OLD, volume: whole })
+    const result = runBlock(backup, { local: OLD, volume: inUse })
     expect(result).toMatchObject({ status: 0, out })
     expect(result.local).not.toEqual(OLD)
     expect(result.modes[0]).toBe(0o600)
   })
 
   test('a copy that is cut on its way does not replace the earlier backup', () => {
-    const result = runBlock(backup, { local: OLD, volume: whole, leaving: 1000 })
+    const result = runBlock(backup, { local: OLD, volume: inUse, leaving: 1000 })
     expect(result).toMatchObject({ status: 1, local: OLD })
   })
 
