@@ -152,9 +152,9 @@ const rows: readonly Mutant[] = [
     aim: 'duplicates',
     patches: [
       {
-        file: SHARD,
-        find: 'wireName(this.#scope)',
-        replace: 'wireName(this.#scope + this.#selfName)',
+        file: 'host/coordination/ownership/bid.ts',
+        find: '{ ...call, key }',
+        replace: '{ ...call, key: key + leases.host.selfName }',
       },
     ],
   },

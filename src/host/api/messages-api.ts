@@ -64,8 +64,8 @@ export interface RequestType<In = Payload, AnswerIn = Payload, T = In, Answer = 
 /** What `onRequest` takes beside the types of a request. */
 export interface HandlerOptions {
   /**
-   * Runs the requests of each key in turn: the next begins when the last has ended. The handler then refuses requests
-   * without a key. Default false.
+   * Runs the requests of each key in turn: the next begins when the last has ended, across all handlers with this option.
+   * The handler then refuses requests without a key. Default false.
    */
   readonly inTurn?: boolean | undefined
 }

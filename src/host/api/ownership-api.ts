@@ -8,11 +8,11 @@ export interface OwnerFilter {
   readonly handler?: string
 }
 
-/** One unbroken time in which this member owns a key. Other keys may share the object. */
+/** One unbroken time in which this member owns a key. Its handlers share the object, and other keys may. */
 export interface KeyOwnership {
   /** Aborts when this member loses the key. At a join or a leave, that is after its running handlers have ended. */
   readonly signal: AbortSignal
-  /** A [fencing token](guide/sharding.md#keep-a-document-in-memory): higher than that of each earlier ownership of the key, for this handler. */
+  /** A [fencing token](guide/sharding.md#keep-a-document-in-memory): higher than that of each earlier ownership of the key. */
   readonly token: number
 }
 

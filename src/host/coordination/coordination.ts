@@ -37,6 +37,7 @@ import { UnreportedRuns } from './leases/voter/unreported-runs.ts'
 import { Voter } from './leases/voter/voter.ts'
 import { Locks } from './lock.ts'
 import { Once } from './once.ts'
+import { HandlerSets } from './ownership/handler-sets.ts'
 import { Ownership } from './ownership/ownership.ts'
 import { Shards } from './ownership/shards.ts'
 import { OpenRuns } from './schedules/open-runs.ts'
@@ -285,7 +286,10 @@ function makeShards(
   parts: CoordinationParts,
 ): Shards {
   const { keyed, providers } = parts.messenger.requests
-  const shards = new Shards({ leases, providers, reportAbsence }, parts.allowsSplit)
+  const { handlers, selfName } = keyed.parts
+  const memberViews = () => parts.machine.memberViews()
+  const sets = new HandlerSets({ selfName, handlers, memberViews })
+  const shards = new Shards({ leases, providers, sets, reportAbsence }, parts.allowsSplit)
   keyed.keeper = shards
   providers.leases = {
     areGranted: () => leases.council.cause?.kind !== 'outdated',

@@ -1,5 +1,5 @@
 // Checks the guarantees of keyed requests with a service that keeps documents in its owner's memory: one owner at a
-// time, hand-overs that drain and keep the order, and no lost confirmed edit.
+// time, hand-overs that drain and keep the order, and no lost confirmed edit. Two handlers edit each document.
 //
 // The service drops a document at `owners-change`, and its store refuses only a token that is outdated. So an owner
 // that misses an absence overwrites the edits of others.
@@ -12,7 +12,7 @@ import { isConnected, stopsIn } from './conditions.ts'
 import { mayLackOwner } from './council.ts'
 import { Executions } from './executions.ts'
 
-const NAME = 'edit'
+const NAMES = ['edit', 'rename']
 const KEYS = ['a', 'b', 'c', 'd']
 const WORK_MS = [0, 5, 20, 100]
 const TIMEOUT_MS = 20_000
@@ -20,6 +20,7 @@ const TIMEOUT_MS = 20_000
 const EDITS = 12
 
 interface Edit {
+  readonly name: string
   readonly key: string
   readonly call: Call<Message>
 }
@@ -41,9 +42,10 @@ export const shards: MakeWorkload = (world, random) => {
   )
 
   function edit(run: Run, key: string): void {
+    const name = pick(random, NAMES)
     const ask = (id: number) =>
-      run.node.request({ key }, NAME, [key, id], { timeoutMs: TIMEOUT_MS })
-    edits.push({ key, call: world.call(run, 'edit', ask) })
+      run.node.request({ key }, name, [key, id], { timeoutMs: TIMEOUT_MS })
+    edits.push({ name, key, call: world.call(run, 'edit', ask) })
   }
 
   function editFrom(inMs: number): void {
@@ -65,7 +67,7 @@ export const shards: MakeWorkload = (world, random) => {
     },
     check() {
       const lastByCaller = new Map<string, Call<Message>>()
-      for (const { key, call } of edits) {
+      for (const { name, key, call } of edits) {
         const saved = documents.get(key)?.edits ?? []
         if (isDue(world, call))
           world.checkThat('edit is answered', 'recovers', call, !call.error, `fails: ${call.error}`)
@@ -73,8 +75,8 @@ export const shards: MakeWorkload = (world, random) => {
         const at = saved.indexOf(call.id)
         const isKept = at >= 0 && at === saved.lastIndexOf(call.id)
         world.checkThat('confirmed edit is kept', 'delivery', call, isKept, 'is lost or doubled')
-        const last = lastByCaller.get(`${call.run.id} ${key}`)
-        lastByCaller.set(`${call.run.id} ${key}`, call)
+        const last = lastByCaller.get(`${call.run.id} ${name} ${key}`)
+        lastByCaller.set(`${call.run.id} ${name} ${key}`, call)
         if (!isKept || last === undefined || !keepsOrder(world, last)) continue
         const holds = saved.indexOf(last.id) < at
         world.checkThat('edits keep their order', 'order', call, holds, `overtakes ${last.id}`)
@@ -94,7 +96,7 @@ function serve(
   const ownershipByKey = new Map<string, KeyOwnership>()
   node.on('owners-change', () => {
     for (const key of loaded.keys())
-      if (node.owner(key, { handler: NAME }) !== node.name) loaded.delete(key)
+      if (node.owner(key, { handler: 'edit' }) !== node.name) loaded.delete(key)
   })
   const apply = async (key: string, id: number, ownership: KeyOwnership) => {
     const document = documents.get(key) as Document
@@ -112,11 +114,12 @@ function serve(
     loaded.set(key, next)
     return ''
   }
-  node.onRequest<[string, number], string>(
-    NAME,
-    ({ value, ownership }) => apply(...value, ownership as KeyOwnership),
-    { inTurn: true },
-  )
+  for (const name of NAMES)
+    node.onRequest<[string, number], string>(
+      name,
+      ({ value, ownership }) => apply(...value, ownership as KeyOwnership),
+      { inTurn: true },
+    )
 }
 
 function fence(document: Document, { token }: KeyOwnership): void {

@@ -1,5 +1,5 @@
-// The shards that this node serves or asks for. A shard exists from its first request until its lease has ended, so
-// a handler has at most one for each group of keys and set of tags.
+// The shards that this node serves or asks for. A shard exists from its first request until its leases have ended, so
+// there is at most one for each group of keys and set of tags.
 
 import type { Change, Millis } from '../../../core/index.ts'
 import type { Alarm } from '../../base/clock.ts'
@@ -45,7 +45,7 @@ export class Shards implements ShardKeeper {
 
   enter(call: KeyedCall): void {
     if (this.#isClosed) return call.turnAway({ why: 'declined' })
-    const scope = scopeOf(call.name, call.note.tags)
+    const scope = scopeOf('', call.note.tags)
     let shard = this.#shards.get(scope, call.group)
     if (shard === undefined) {
       shard = new Shard(this.#parts, scope, call)
@@ -56,11 +56,14 @@ export class Shards implements ShardKeeper {
 
   /** Reviews once in an event loop iteration, since a join can bring thousands of members. */
   providersChanged(): void {
+    this.#parts.sets.changed()
     if (this.#isReviewDue || this.#shards.size === 0) return
     this.#isReviewDue = true
     this.#parts.leases.host.clock.soon(() => {
       this.#isReviewDue = false
-      if (!this.#isClosed) for (const shard of this.#shards.values()) shard.review()
+      if (this.#isClosed) return
+      this.#parts.sets.read()
+      for (const shard of this.#shards.values()) shard.review()
     })
   }
 
@@ -102,7 +105,7 @@ export class Shards implements ShardKeeper {
   }
 
   #renew(): void {
-    const leases = this.#shards.values().flatMap(({ lease }) => lease ?? [])
+    const leases = this.#shards.values().flatMap((shard) => shard.leases)
     this.#isRenewing = false
     for (const lease of leases) this.#follow(lease)
     for (const lease of leases) void lease.renew()

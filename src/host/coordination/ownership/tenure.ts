@@ -1,27 +1,62 @@
-// One unbroken time in which this node owns a shard: its lease, and what its handlers get of it.
+// One unbroken time in which this node owns a shard: its leases, and what its handlers get of them.
+// It has a lease for each handler that may run, and one for the set of all handlers of this node.
 
 import type { KeyOwnership } from '../../api/ownership-api.ts'
 import { checkedSignal, type Lease } from '../leases/caller/lease.ts'
+import type { HandlerSet } from './handler-sets.ts'
 
 /** Undefined in a browser. */
 const events = globalThis.process?.getBuiltinModule?.('node:events')
 
 export class Tenure {
-  readonly lease: Lease
   readonly ownership: KeyOwnership
+  /** The set with which it began. */
+  readonly firstSet: HandlerSet
+  readonly leaseByName = new Map<string, Lease>()
+  /** Members that rank higher, but did not take a request. This node keeps the shard until one of them wants it. */
+  readonly excused = new Set<string | undefined>()
   /** The handlers at work. */
   runs = 0
   /** It ends with its drain, also if this node should still own the shard. */
   isResigned = false
-  /** Not the signal of the lease, which aborts as soon as the node begins to leave. */
+  /** Not the signal of a lease, which aborts as soon as the node begins to leave. */
   readonly #abort = new AbortController()
+  #setId: string
+  #setLease: Lease
 
-  constructor(lease: Lease) {
-    const signal = checkedSignal(this.#abort.signal, () => lease.loss)
+  constructor(set: HandlerSet, setLease: Lease) {
+    const signal = checkedSignal(this.#abort.signal, () => this.isLost)
     // Each key of the group may have a listener.
     events?.setMaxListeners(0, signal)
-    this.lease = lease
-    this.ownership = Object.freeze({ signal, token: lease.token })
+    this.firstSet = set
+    this.#setId = set.id
+    this.#setLease = setLease
+    this.ownership = Object.freeze({ signal, token: setLease.token })
+  }
+
+  get leases(): readonly Lease[] {
+    return [this.#setLease, ...this.leaseByName.values()]
+  }
+
+  /** Reading it checks the time, which may end a lease. */
+  get isLost(): boolean {
+    return this.leases.some(({ loss }) => loss !== undefined)
+  }
+
+  covers({ id }: HandlerSet): boolean {
+    return id === this.#setId
+  }
+
+  /** The token stays. */
+  changeSet({ id }: HandlerSet, lease: Lease): void {
+    if (lease === this.#setLease) return
+    this.#setLease.release()
+    this.#setId = id
+    this.#setLease = lease
+  }
+
+  release(): void {
+    for (const lease of this.leases) lease.release()
   }
 
   abort(reason: Error): void {

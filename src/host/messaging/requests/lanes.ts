@@ -1,6 +1,6 @@
 // Leads the keyed requests of this node to the member that serves their key, in the order of their calls.
 //
-// The open requests for one shard form a lane, and all go to one member, whatever this node learns meanwhile. Only that
+// The open requests for one handler and shard form a lane, and all go to one member, whatever this node learns meanwhile. Only that
 // member, or a failed delivery, moves the lane. A member that turns one request away does so with all later ones of
 // the lane (keyed-calls.ts). So the lane stops, awaits those, and sends them all to the next member under a new number.
 // Invariant: no request overtakes an earlier one that may still come back.

@@ -1,4 +1,4 @@
-// Keeps one value for each shard: a group of keys within a scope, which is one handler and one set of tags.
+// Keeps one value for each group of keys within a scope: a set of tags and, for a lane, a handler.
 // Each keyed request looks its shard up, so that builds no text, and adds no entry to a map.
 
 import { GROUPS } from '../../base/key-groups.ts'

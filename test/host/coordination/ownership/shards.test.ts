@@ -266,7 +266,7 @@ test('a request costs no vote, and new keys cost none once each group has its le
   expect(node.metrics().link_messages_sent_total).toBe(before)
 })
 
-test('each handler and each set of tags has its own owner of a key, in any order of the tags', async () => {
+test('each set of tags and each handler of another member has its own owner of a key, in any order of the tags', async () => {
   const options = (name: string) => ({ logger: false as const, tags: { a: '1', zone: name } })
   await using cluster = await documents({ options })
   const [key, caller] = [cluster.keyOf('n2'), cluster.node('n1')]

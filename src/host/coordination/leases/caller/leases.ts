@@ -145,7 +145,7 @@ export class Leases implements AttemptParts {
     return this.#allowsSplit ? majorityOf(this.host.roster.size) : 0
   }
 
-  pausesOf({ kind }: Call): WaitGroup {
+  pausesOf({ kind }: Pick<Call, 'kind'>): WaitGroup {
     return kind === 'lock' || kind === 'request' ? this.#lockPauses : this.pauses
   }
 
