@@ -204,7 +204,10 @@ export class Faults {
     const world = this.#world
     const { cluster, nowMs: atMs, runs } = world
     const old = runs.filter(({ stopMs }) => stopMs === NEVER)
-    if (isClean) await Promise.all(world.active.map((run) => this.#leave(run)))
+    if (isClean) {
+      const leaving = runs.filter(({ stopMs }) => stopMs < NEVER).map(({ node }) => node.closed)
+      await Promise.all([...leaving, ...world.active.map((run) => this.#leave(run))])
+    }
     const latest = runs.filter(({ stopMs }) => stopMs === NEVER)
     for (const run of runs) if (run.exitMs === NEVER) this.#end(run, 'kill')
     world.stops.push({ atMs, endMs: world.nowMs, isClean })
