@@ -88,7 +88,7 @@ describe.runIf(IS_LINUX)('.ci/run', () => {
       Array.from({ length: Number(count) }, (_, at) => Number(from) + at),
     )
     expect(seeds).toEqual(Array.from({ length: 1000 }, (_, at) => at + 1))
-    expect([status, stdout.split('\n').at(-2)]).toEqual([0, '6 passed, 0 failed'])
+    expect([status, stdout.split('\n').at(-2)]).toEqual([0, '7 passed, 0 failed'])
   })
 
   test.each([

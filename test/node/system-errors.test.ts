@@ -81,14 +81,24 @@ test('a failed write of the owner file closes the file', async () => {
 
 test('a damaged state file is not kept if later writes may need its space', async () => {
   const [dataDir, owner] = [newFolder(), { name: 'store', label: 'shop' }]
-  const file = CHANGES['an edited value'](await stateFileOf(owner, 60))
-  writeFileSync(join(dataDir, 'hearsay.state'), file)
+  const [path, whole] = [join(dataDir, 'hearsay.state'), await stateFileOf(owner, 60)]
+  writeFileSync(path, whole)
+  const first = await createNode({ ...OPTIONS, ...owner, state: { dataDir } })
+  await using other = await createNode({
+    ...OPTIONS,
+    name: 'other',
+    label: 'shop',
+    join: first.address,
+  })
+  await first.leave()
+  writeFileSync(path, CHANGES['an edited value'](whole))
   vi.mocked(statfs).mockResolvedValue({ bavail: 1000, bsize: 4096 } as never)
   const logger = { debug() {}, info() {}, warn: vi.fn(), error() {} }
-  await using _ = await createNode({ ...OPTIONS, ...owner, logger, state: { dataDir } })
+  const options = { ...OPTIONS, ...owner, logger, state: { dataDir }, join: other.address }
+  await (await createNode(options)).leave()
   expect(readdirSync(dataDir)).not.toContain('hearsay.state.damaged')
   expect(logger.warn).toHaveBeenCalledWith(
-    expect.anything(),
-    expect.stringContaining('could not be kept: the disk has only 4096000 free bytes'),
+    expect.objectContaining({ reason: 'the disk has only 4096000 free bytes' }),
+    expect.stringContaining('no copy of the damaged state file could be kept'),
   )
 })

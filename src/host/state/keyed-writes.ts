@@ -32,11 +32,14 @@ import { NewestSlots, type NewestSlotsParts } from './newest-slots.ts'
 import { NOTHING_DONE, type SharedWrite } from './shared-space.ts'
 import type { StateAsker } from './state-commands.ts'
 
+/** A `clear` catches up with half of the others, but at most so many. It counts them again after this time. */
+const PEERS_MAX = 8
+const RECOUNT_MS = 1000
 const MAJORITY_LOCK = 'hearsay:majority'
 const UNLOCKED =
   'no lock is granted beside a member of 0.10.0, so updates of one key on several members can lose changes until the upgrade is complete'
 
-export interface KeyedWritesParts extends NewestSlotsParts, Pick<StateAsker, 'write'> {
+export interface KeyedWritesParts extends NewestSlotsParts, Pick<StateAsker, 'sync' | 'write'> {
   readonly bindContext?: BindContext | undefined
   readonly config: Config
   readonly limits: NodeLimits
@@ -196,6 +199,27 @@ export class KeyedWrites {
         this.#deletesBySlot.delete(slot)
     }
   }
+
+  /** A resolved write is at two members. So among up to four, it is here afterwards. */
+  readonly catchUpForClear = (map: string, options: WriteOptions): Promise<void> =>
+    this.#calls.run(async () => {
+      const { clock, config, peerNames, sync, whenReady } = this.#parts
+      const { timeoutMs = livingWaitMs(config) } = options
+      const endMs = clock.now() + timeoutMs
+      for (;;) {
+        try {
+          await whenReady({ timeoutMs })
+          const peers = Math.min(PEERS_MAX, Math.ceil(peerNames().length / 2))
+          const leftMs = Math.max(0, Math.ceil(endMs - clock.now()))
+          if (peers > 0) await sync({ peers, timeoutMs: Math.min(RECOUNT_MS, leftMs) })
+          return
+        } catch (error) {
+          if (!isTimeout(error)) throw namedError(error, 'clear', show(map))
+          const text = `clear ${show(map)}: elements that this node has missed may stay; repeat it later (${messageOf(error)})`
+          if (clock.now() >= endMs) throw unconfirmed(text)
+        }
+      }
+    })
 
   async #earlierWrites(place: SlotPlace, options: WriteOptions): Promise<readonly WriteMark[]> {
     const { config, hasLocks, lock, seesMajority, whenReady } = this.#parts

@@ -48,7 +48,7 @@ export interface SharedParts {
   /** Gives a write to the core; rejects if it fails. */
   readonly write: (write: SharedWrite) => Promise<Written>
   /** Resolves when this node has the writes that other members have confirmed. */
-  readonly catchUp: (options: WriteOptions) => Promise<unknown>
+  readonly catchUpForClear: (map: string, options: WriteOptions) => Promise<unknown>
   /** The open calls of `clear`, each with the elements that this process has added since. */
   readonly clearings: Set<{ readonly map: string; readonly spared: Set<string> }>
   /** Makes the write that `edit` returns, while no other member updates the key. */

@@ -117,7 +117,7 @@ export function sharedSet(parts: SharedParts, map: string): SharedSet {
       parts.clearings.add(clearing)
       try {
         const first = await removeAllBut(clearing.spared, options)
-        if (options.acks !== 1) await parts.catchUp(options)
+        if (options.acks !== 1) await parts.catchUpForClear(map, options)
         return (await removeAllBut(clearing.spared, options)) ?? first ?? NOTHING_DONE
       } finally {
         parts.clearings.delete(clearing)

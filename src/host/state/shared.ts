@@ -3,7 +3,6 @@
 
 import { HearsayError, type Millis, type Notice } from '../../core/index.ts'
 import type { Codec, CustomOptions, MapOptions, SharedValues } from '../api/shared-api.ts'
-import type { WriteOptions } from '../api/shared-kinds-api.ts'
 import { checkFunction, checkMapName, checkStateOptions, isObject } from '../base/arguments.ts'
 import type { EffectCalls } from '../base/async/effect-calls.ts'
 import { checkedCodec, codecOf, codecs, isBuiltInCodec } from '../base/codecs.ts'
@@ -33,7 +32,7 @@ import type { StateAsker } from './state-commands.ts'
 import { Watchers, type WatchersParts } from './watchers.ts'
 
 export interface SharedStateParts
-  extends Pick<StateAsker, 'sync' | 'tell'>,
+  extends Pick<StateAsker, 'tell'>,
     KeyedWritesParts,
     WatchersParts {
   readonly gate: Pick<JoinGate, 'checkRead'>
@@ -45,7 +44,6 @@ export interface SharedStateParts
 
 /** The core gives this map a room of its own (core/state/room.ts). Presence reads it in the background, where no caller could handle an error. */
 export const PRESENCE_MAP = 'hearsay.presence'
-const PEERS_MAX = 8
 const LACKS_ROOM =
   'this node had no room for writes of other members, so its values may be old; delete keys to make room, for which keys() and delete() of a map still work'
 
@@ -68,20 +66,14 @@ export class SharedState implements SharedValues {
     this.watchers = new Watchers(parts)
     const { gate, reads } = parts
     this.keyed = new KeyedWrites(parts)
-    const { update, write } = this.keyed
+    const { catchUpForClear, update, write } = this.keyed
     const checkRead = (name: string) => {
       gate.checkRead(name)
       if (reads.lacksRoom?.() && name !== PRESENCE_MAP)
         throw new HearsayError('HEARSAY_NO_ROOM', `${name}: ${LACKS_ROOM}`)
     }
-    // A resolved write is at two members. So among up to four, it is here or at one of these.
-    const catchUp = async ({ timeoutMs }: WriteOptions) => {
-      await parts.whenReady({ timeoutMs })
-      const peers = Math.min(PEERS_MAX, Math.ceil(parts.peerNames().length / 2))
-      if (peers > 0) await parts.sync({ peers, timeoutMs })
-    }
     this.#shared = {
-      catchUp,
+      catchUpForClear,
       clearings: new Set(),
       checkRead,
       checkReady: gate.checkRead,

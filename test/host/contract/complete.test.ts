@@ -30,7 +30,8 @@ test('the table of adapters has every export of their entry points', async () =>
   const urls = [...paths].map((path) => new URL(`src/${path}.ts`, root))
   const modules = await Promise.all(urls.map((url) => import(url.href)))
   // `openTelemetry` takes no node: `tracing.test.ts` checks it with every call. `jobHistory` is one of the calls.
-  expect([...Object.keys(ADAPTERS), 'openTelemetry', 'jobHistory'].sort()).toEqual(
+  // Nor does `postgresStore` take one.
+  expect([...Object.keys(ADAPTERS), 'openTelemetry', 'jobHistory', 'postgresStore'].sort()).toEqual(
     modules.flatMap(Object.keys).sort(),
   )
 })
