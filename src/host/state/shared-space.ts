@@ -27,6 +27,9 @@ export type KeyChange = Pick<SharedChange, 'kind' | 'key'>
 /** The topic of the watches over a map. */
 export const topicOf = ({ lattice, map }: Space) => `${lattice} ${map}`
 
+/** The core gives this map a room of its own (core/state/room.ts). Presence reads it in the background, where no caller could handle an error. */
+export const PRESENCE_MAP = 'hearsay.presence'
+
 /** The result of a call that had nothing to write. */
 export const NOTHING_DONE: Written = { acked: 1, needed: 1 }
 

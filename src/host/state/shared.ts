@@ -26,7 +26,7 @@ import {
   sharedMap,
   sharedMulti,
 } from './shared-maps.ts'
-import { type KeyChange, type SharedParts, topicOf } from './shared-space.ts'
+import { type KeyChange, PRESENCE_MAP, type SharedParts, topicOf } from './shared-space.ts'
 import { sharedCounter, sharedExtreme, sharedFlag, sharedSet } from './shared-values.ts'
 import type { StateAsker } from './state-commands.ts'
 import { Watchers, type WatchersParts } from './watchers.ts'
@@ -42,8 +42,6 @@ export interface SharedStateParts
   readonly isDevelopment: boolean
 }
 
-/** The core gives this map a room of its own (core/state/room.ts). Presence reads it in the background, where no caller could handle an error. */
-export const PRESENCE_MAP = 'hearsay.presence'
 const LACKS_ROOM =
   'this node had no room for writes of other members, so its values may be old; delete keys to make room, for which keys() and delete() of a map still work'
 

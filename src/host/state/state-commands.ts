@@ -21,6 +21,7 @@ import { show } from '../base/texts.ts'
 import { codeOf } from '../base/thrown.ts'
 import type { JoinGate } from '../messaging/messages/join-gate.ts'
 import type { Faults } from '../reports/faults/faults.ts'
+import { PRESENCE_MAP } from './shared-space.ts'
 import type { Storage } from './storage/storage.ts'
 
 /** A command that writes. Its quorum comes from the options. */
@@ -44,7 +45,7 @@ export interface StateCommandsParts {
   readonly config: Config
   readonly effects: EffectCalls
   readonly gate: JoinGate
-  readonly storage: Pick<Storage, 'refusal' | 'settled'>
+  readonly storage: Pick<Storage, 'keepsOwnKeys' | 'refusal' | 'settled'>
   /** The other living members that hold state. */
   readonly peerNames: () => readonly string[]
 }
@@ -108,11 +109,11 @@ export class StateCommands implements StateAsker {
   }
 
   #ended(calls: CallTable, command: StateWrite, outcome: Outcome, timeoutMs: number) {
-    if (outcome.kind === 'ok') return this.#stored(calls, { acked: 1, needed: 1 })
+    if (outcome.kind === 'ok') return this.#stored(calls, command, { acked: 1, needed: 1 })
     if (outcome.kind !== 'acknowledged')
       return this.#fail(calls, command, errorFor(outcome, command))
     const { acked, needed, lacking = [] } = outcome
-    if (acked >= needed) return this.#stored(calls, { acked, needed })
+    if (acked >= needed) return this.#stored(calls, command, { acked, needed })
     const why =
       lacking.length >= Math.min(needed - acked, NAMED_MAX)
         ? `check ${lacking.join(', ')} with hearsay why`
@@ -121,8 +122,10 @@ export class StateCommands implements StateAsker {
     return this.#fail(calls, command, unconfirmed(`${held}, and it goes on spreading; ${why}`))
   }
 
-  #stored(calls: CallTable, written: Written): Written | Promise<Written> {
-    const settled = this.#parts.storage.settled()
+  #stored(calls: CallTable, command: StateWrite, written: Written): Written | Promise<Written> {
+    const { storage } = this.#parts
+    const isKept = command.kind === 'state-put' ? !isEphemeral(command) : storage.keepsOwnKeys
+    const settled = isKept ? storage.settled() : undefined
     if (settled !== undefined) return settled.then(() => written).finally(() => calls.leave())
     calls.leave()
     return written
@@ -183,7 +186,11 @@ export class StateCommands implements StateAsker {
 function isLasting(write: StateWrite): boolean {
   if (write.kind !== 'state-put' || write.op.kind === 'delete' || write.op.kind === 'remove')
     return false
-  return !('lease' in write.op && write.op.lease === true)
+  return !isEphemeral(write)
+}
+
+function isEphemeral({ map, op }: Extract<StateWrite, { kind: 'state-put' }>): boolean {
+  return map === PRESENCE_MAP || ('lease' in op && op.lease === true)
 }
 
 /** The size of a write that waits for the join. */

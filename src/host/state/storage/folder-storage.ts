@@ -19,6 +19,7 @@ import {
 export class FolderStorage implements Storage {
   isComplete: boolean
   readonly isKeeping: boolean
+  readonly keepsOwnKeys: boolean
   readonly #parts: StorageParts
   readonly #opened: OpenedDisk
   readonly #persistence: Persistence
@@ -32,6 +33,7 @@ export class FolderStorage implements Storage {
     this.#parts = parts
     this.#opened = opened
     this.isComplete = damaged.length === 0
+    this.keepsOwnKeys = opened.book !== undefined
     this.isKeeping = durability !== 'none'
     this.#persistence = new Persistence({
       ...{ clock, disk, durability, fileBytes, logger, path },

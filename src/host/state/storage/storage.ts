@@ -27,6 +27,8 @@ export interface Storage {
   readonly refusal?: HearsayError | undefined
   /** Whether a single member finds its state again after a restart. */
   readonly isKeeping: boolean
+  /** Only a folder that belongs to one name does. */
+  readonly keepsOwnKeys?: boolean
   /** Called before the start of the core, and after it. */
   begin(): void
   started(): void

@@ -153,6 +153,15 @@ describe('while the database is down', () => {
     }
   })
 
+  test('a single member still writes what ends with it anyway', async () => {
+    const { cluster, store } = await stored(1)
+    const { state } = cluster.node('n1')
+    store.isDown = true
+    await state.own.set('role', 'api')
+    await state.map('online').set('ann', true, { lease: true })
+    expect(state.map('online').keys()).toEqual(['ann'])
+  })
+
   test('the write of a single member rejects, and so does its leave', async () => {
     const { cluster, store } = await stored(1)
     store.isDown = true
