@@ -62,6 +62,9 @@ export const STEP_MS = 10_000
 /** So many members are asked in a round. The first rounds follow each other without a pause. */
 const ROUND_SIZE = 3
 const HURRIED_ROUNDS = 6
+/** Each question opens a link. Among more members than this, a search asks the same few again. */
+const ALL_ASKED_MAX = 16
+const FEW = 4
 const NAMED_MAX = 3
 
 export class Vouching {
@@ -193,9 +196,7 @@ export class Search {
   #nextRound(): void {
     const living = this.#living()
     const compared = living.filter(([, { step }]) => step === 'compared').length
-    const idle = living.filter(([, { step }]) => step === undefined)
-    this.#random.shuffle(idle)
-    idle.sort(([, one], [, other]) => one.round - other.round)
+    const idle = this.#idleOf(living)
     const isWidening = this.#rounds < HURRIED_ROUNDS && idle[0]?.[1].round === 0
     const mayWait = this.#parts.clock.now() < this.#terms.soughtUntilMs && this.#isSought()
     if (!isWidening && !mayWait && compared === 0) void this.#compareWithAll()
@@ -205,6 +206,18 @@ export class Search {
     this.#isHurried = isWidening && next.length > 0
     this.#rounds++
     for (const [name, peer] of new Set([...next, ...seeds])) void this.#visit(name, peer)
+  }
+
+  /** The members that may be asked now, those first whose last question is oldest. */
+  #idleOf(living: readonly [string, Peer][]): [string, Peer][] {
+    const idle = living.filter(([, { step }]) => step === undefined)
+    this.#random.shuffle(idle)
+    idle.sort(([, one], [, other]) => one.round - other.round)
+    if (living.length <= ALL_ASKED_MAX) return idle
+    // A member that comes to vouch passes it on to those that ask it, as a rumor spreads.
+    const asked = idle.filter(([, { round }]) => round > 0)
+    const unasked = idle.filter(([, { round }]) => round === 0)
+    return [...unasked.slice(0, Math.max(0, FEW - asked.length)), ...asked]
   }
 
   async #visit(name: string, peer: Peer): Promise<void> {

@@ -132,3 +132,10 @@ test('an abort ends the search at once', async () => {
   abort.abort(new Error('stop'))
   expect(await cluster.complete(ready, { withinMs: 10 })).toBe('stop')
 })
+
+test('a cold start of 40 members links each of them with few others', async () => {
+  await using cluster = await simCluster({ nodes: 40, seed: 1, options })
+  await cluster.run(5000)
+  const links = cluster.nodes.map((node) => node.metrics().links_open ?? 0).sort((a, b) => a - b)
+  expect(links[20]).toBeLessThanOrEqual(16)
+})
