@@ -62,6 +62,8 @@ interface Dial {
   /** How long it may take to connect. */
   readonly connectMs: Millis
   isOpen: boolean
+  /** What our hello has confirmed. The member continues there, though the inbox may deliver more until its welcome. */
+  taken: number
 }
 
 /** For so long our own dial comes before one of a member with a later name. */
@@ -96,6 +98,7 @@ export class Handshake {
       sinceMs: clock.now(),
       connectMs: attempt * CONNECT_MS,
       isOpen: false,
+      taken: 0,
     }
     transport.open(stream, address)
   }
@@ -104,6 +107,7 @@ export class Handshake {
   opened(stream: StreamId): void {
     if (this.#dial?.stream !== stream) return
     this.#dial.isOpen = true
+    this.#dial.taken = this.#parts.session().taken
     this.#write(stream, this.#greeting('hello', this.#dial.nonce))
   }
 
@@ -116,7 +120,7 @@ export class Handshake {
       return false
     this.stop()
     const nonce = wire.nonce()
-    const connection = this.#connectionOn(stream, hello, concat(hello.nonce, nonce), false)
+    const connection = this.#connectionOn(stream, hello, concat(hello.nonce, nonce))
     this.#offer = { connection, greeting: hello, isDialled: false }
     const welcome = this.#greeting('welcome', nonce)
     this.#write(stream, { ...welcome, answers: hello.nonce })
@@ -187,7 +191,7 @@ export class Handshake {
       dial.stream,
       welcome,
       concat(dial.nonce, welcome.nonce),
-      true,
+      dial,
     )
     return { connection, greeting: welcome, isDialled: true }
   }
@@ -197,15 +201,10 @@ export class Handshake {
     return isOurs && from === this.#parts.name && to === this.#parts.selfName
   }
 
-  #connectionOn(
-    stream: StreamId,
-    greeting: Greeting,
-    nonces: Uint8Array,
-    dialled: boolean,
-  ): Connection {
+  #connectionOn(stream: StreamId, greeting: Greeting, nonces: Uint8Array, dial?: Dial): Connection {
     const { clock, session, wire } = this.#parts
-    const taken = session().isContinuedBy(greeting) ? session().taken : 0
-    const frames = new LinkFrames(wire, { nonces, dialled })
+    const taken = session().isContinuedBy(greeting) ? (dial ?? session()).taken : 0
+    const frames = new LinkFrames(wire, { nonces, dialled: dial !== undefined })
     return new Connection({ stream, frames, taken, nowMs: clock.now() })
   }
 
