@@ -21,9 +21,9 @@ const node = cluster.node('n1')
 const others = cluster.nodes.slice(1)
 for (const other of others) {
   other.onRequest('x', () => '')
-  await cluster.complete(other.topic('x').subscribe(ignore))
+  for (const name of ['x', 'z']) await cluster.complete(other.topic(name).subscribe(ignore))
 }
-await cluster.complete(node.topic('x').publish(''))
+for (const name of ['x', 'z']) await cluster.complete(node.topic(name).publish(''))
 await cluster.run(3000)
 const idleBytes = budget.bytes
 const ending = new AbortController()

@@ -37,6 +37,15 @@ const loops =
     return (at) => topic.publish(type ? { at, text: 'a'.repeat(300), list: [{}, { at }] } : at)
   }
 
+/** Publishes so many messages to each of two topics in turn. A change of the topic ends a burst. */
+const inTurn =
+  (count: number): Prepare =>
+  (node) =>
+  (at) => {
+    const topic = node.topic(at % 2 === 0 ? 'x' : 'z', NO_RECEIPTS)
+    return Promise.all(Array.from({ length: count }, () => topic.publish(at)))
+  }
+
 const OF_MESSAGES: Readonly<Record<string, Prepare>> = {
   requests: (node) => (at) => node.request('n2', 'x', at),
   'requests without a handler': (node) => (at) => node.request({}, 'y', at),
@@ -46,7 +55,8 @@ const OF_MESSAGES: Readonly<Record<string, Prepare>> = {
   'calls of sendAll with long texts': (node) => () => node.channel('x').sendAll(longText()),
   'calls of publish with a time limit': (node) => (at) => node.topic('x').publish(at, LIMITED),
   'calls of publish with long texts': (node) => () => node.topic('x').publish(longText()),
-  'messages without receipts': (node) => (at) => node.topic('x', NO_RECEIPTS).publish(at),
+  'messages without receipts': inTurn(1),
+  'bursts of messages without receipts': inTurn(10),
   'calls before the join': (_, cluster) => {
     const node = cluster.start('new')
     return (at) => node.request('n2', 'x', at, LIMITED)

@@ -85,13 +85,18 @@ export class QueueSize {
     }
     this.messages += count
     this.bytes += sizeBytes
-    this.#budget.add(this.#costBytes)
+    this.#budget.add(this.#costOf(count))
     return undefined
   }
 
   remove(sizeBytes: number, count = 1): void {
     this.messages -= count
     this.bytes -= sizeBytes
-    this.#budget.remove(this.#costBytes)
+    this.#budget.remove(this.#costOf(count))
+  }
+
+  /** A burst takes up to twice the heap of a single message. */
+  #costOf(count: number): number {
+    return count > 1 ? 2 * this.#costBytes : this.#costBytes
   }
 }
