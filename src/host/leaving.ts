@@ -243,10 +243,11 @@ function report(leaving: Leaving): Leftover | undefined {
 }
 
 /**
- * The error if data ends with the node. Handlers, requests and jobs have their own callers and successors,
- * and a majority of the voters has the keys of jobs.
+ * The error if data ends with the node. Handlers, requests, jobs and messages with receipts have their own callers
+ * and successors, and a majority of the voters has the keys of jobs. A subscriber that lacks what others have gets a gap.
  */
-function lossOf(leaving: Leaving, { writes = 0, messages }: Unfinished): Error | undefined {
+function lossOf(leaving: Leaving, { writes = 0 }: Unfinished): Error | undefined {
+  const messages = leaving.messenger.topics.unconfirmed
   const events = leaving.broadcasting.unconfirmed + leaving.machine.unsent
   const lost = Object.entries({ writes, events, messages }).flatMap(([what, count]) =>
     count > 0 ? `${what}: ${count}` : [],

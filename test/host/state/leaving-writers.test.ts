@@ -120,3 +120,24 @@ test('a leave rejects if no member has taken its counts of rate limits', async (
   const leave = cluster.node('n1').leave({ timeoutMs: 1000 })
   await expect(cluster.complete(leave)).rejects.toThrow('counts of rate limits')
 })
+
+test('a leave beside a blocked subscriber resolves if another one has the message', async () => {
+  await using cluster = await simCluster({ nodes: 3, options: { logger: false } })
+  const topicOf = (name: string) => cluster.node(name).topic('t', { receipts: false })
+  for (const name of ['n2', 'n3']) await cluster.complete(topicOf(name).subscribe(() => {}))
+  await topicOf('n1').publish('first')
+  await cluster.run(1000)
+  cluster.freeze('n2', 20_000)
+  for (const text of ['single', 'in a', 'burst']) void topicOf('n1').publish(text)
+  await cluster.complete(cluster.node('n1').leave())
+})
+
+test('a leave resolves if only the answer to a blocked caller is unconfirmed', async () => {
+  await using cluster = await simCluster({ nodes: 3, options: { logger: false } })
+  const node = cluster.node('n1')
+  node.onRequest('work', () => new Promise<string>((end) => cluster.after(200, () => end('done'))))
+  void Promise.allSettled([cluster.node('n2').request('n1', 'work')])
+  await cluster.run(100)
+  cluster.freeze('n2', 20_000)
+  await cluster.complete(node.leave())
+})

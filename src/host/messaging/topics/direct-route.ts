@@ -59,6 +59,8 @@ export class DirectRoute {
   /** Each member starts `#listWait` at most once. */
   readonly #awaited = new WeakSet<Peer>()
   #isReviewPlanned = false
+  /** The part of `unconfirmed` that the links have. */
+  #passedUnconfirmed = 0
 
   constructor(parts: DirectRouteParts) {
     this.#parts = parts
@@ -69,6 +71,17 @@ export class DirectRoute {
         if (!this.#listWait.isRunning) this.#releaseCallers()
       },
     })
+  }
+
+  /** Counts the messages under way to a subscriber that no member has confirmed, and whose callers have gone on. */
+  get unconfirmed(): number {
+    const onlyHeld = new Set<Publication>()
+    for (const { held, name } of this.#parts.peers.all)
+      for (const { publication: one, settle } of held.all)
+        if (one?.unawaited === 0 && settle === IGNORED && this.isHinted(name, one.topic))
+          onlyHeld.add(one)
+    const counts = [...onlyHeld].map(({ message }) => message.count ?? 1)
+    return counts.reduce((sum, count) => sum + count, this.#passedUnconfirmed)
   }
 
   /** Lets members relay the payload, if it is large and has many receivers. */
@@ -94,7 +107,17 @@ export class DirectRoute {
   #pass(peer: Peer, publication: Publication, message: Outbound, settle: Settle<boolean>): void {
     publication.copy?.retain()
     publication.holders++
+    if (settle === IGNORED) this.countUnawaited(publication, 1)
     this.#parts.sender.pass(peer.name, message, new Receipt(this, peer, publication, settle))
+  }
+
+  /** A receipt that no caller waits for has opened or failed, or any receipt has arrived. */
+  countUnawaited(publication: Publication, change: 1 | -1 | 'confirmed'): void {
+    const { message, unawaited } = publication
+    if (unawaited === undefined) return
+    publication.unawaited = change === 'confirmed' ? undefined : unawaited + change
+    if (unawaited > 0) this.#passedUnconfirmed -= message.count ?? 1
+    if (publication.unawaited) this.#passedUnconfirmed += message.count ?? 1
   }
 
   /** A member has confirmed a message, or will never do so. */
@@ -253,12 +276,14 @@ class Receipt implements Settle<void> {
 
   resolve(): void {
     this.#publication.copy?.release()
+    this.#route.countUnawaited(this.#publication, 'confirmed')
     this.#route.ended(this.#publication)
     this.#settle.resolve(true)
   }
 
   reject(error: unknown): void {
     const reason = reasonOf(error)
+    if (this.isUnawaited) this.#route.countUnawaited(this.#publication, -1)
     this.#route.ended(this.#publication, reason)
     if (reason === 'no-listener') return this.#settle.resolve(false)
     if (reason === 'HEARSAY_QUEUE_FULL')

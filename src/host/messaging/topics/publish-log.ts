@@ -30,6 +30,8 @@ export interface Publication extends Linked<Publication> {
   readonly copy: BodyCopy | undefined
   /** Counts the members that may still need it from the detour. */
   holders: number
+  /** Counts the open receipts that no caller waits for; undefined once a member has confirmed it. */
+  unawaited: number | undefined
 }
 
 const NOTHING: Progress = { direct: 0, directMs: 0, tree: 0, treeMs: 0 }

@@ -298,6 +298,7 @@ export class Publisher {
       message,
       copy,
       before: sequence.before,
+      unawaited: 0,
       holders: 1,
       earlier: undefined,
       later: undefined,

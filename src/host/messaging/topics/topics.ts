@@ -241,6 +241,11 @@ export class Topics {
     return this.#treeSender.waiting.messages
   }
 
+  /** The messages without receipts that no other member is known to have. */
+  get unconfirmed(): number {
+    return this.waitingCount + this.#direct.unconfirmed
+  }
+
   /** Begins what must precede the announcement of a leave. */
   prepareLeave(): readonly Promise<void>[] {
     this.#publisher.endBurst()

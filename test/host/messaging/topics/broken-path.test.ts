@@ -147,7 +147,9 @@ describe('messages without receipts', () => {
     const heard = await cluster.listen('n2', 'a')
     cut(cluster)
     await cluster.stream(['only'], { everyMs: 0 })
-    await cluster.complete(cluster.node('n1').leave())
+    // The tree has no receipts, so the script cannot know that its only subscriber has the message.
+    const left = cluster.complete(cluster.node('n1').leave())
+    await expect(left).rejects.toMatchObject({ reason: 'unconfirmed' })
     await cluster.run(40_000)
     expect(heard).toEqual(['only'])
   })
