@@ -54,8 +54,8 @@ const rows: readonly Row[] = [
     defect: 'starts a handler after the deadline',
     aim: 'time',
     file: 'host/messaging/requests/handlers.ts',
-    find: "return 'expired'",
-    replace: 'void 0',
+    find: 'return isExpired',
+    replace: 'return false',
   },
   {
     name: 'requests-feed-the-slow-member',

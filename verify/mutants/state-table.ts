@@ -114,9 +114,9 @@ export const stateMutants: readonly Mutant[] = [
     patches: [
       {
         file: 'state/lattices/counter.ts',
-        find: 'const { up, down } = rowIn(joined, actor)',
+        find: 'const known = rowIn(joined, actor)',
         replace:
-          'let { up, down } = rowIn(joined, actor)\n  for (const row of tableOf(joined)) if (row.name !== actor.name || row.generation !== actor.generation) up += row.up',
+          'const known = { ...rowIn(joined, actor) }\n  for (const row of tableOf(joined)) if (row.name !== actor.name || row.generation !== actor.generation) known.up += row.up',
       },
     ],
     seed: 34,
