@@ -91,6 +91,8 @@ export interface Call<T> {
   settledMs: number
   /** The size of a published message. */
   sizeBytes?: number
+  /** The size of a written value. */
+  valueBytes?: number
   value?: T
   error?: Error
 }

@@ -40,6 +40,11 @@ export const members: MakeWorkload = (world) => {
       const suspects = new Set<string>()
       run.node.on('member-suspect', ({ member }) => suspects.add(member.name))
       run.node.on('member-refuted', ({ member }) => suspects.delete(member.name))
+      // Tiny limits hold fewer events than one step may bring. After that gap, an application reads the table.
+      run.node.on('gap', ({ missed }) => {
+        if (!world.plan.hasTinyLimits || !missed) return
+        for (const { name } of run.node.members({ status: 'suspect' })) suspects.add(name)
+      })
       run.node.on('member-failed', ({ member: { name, address } }) => {
         const failure = { by: run, name, address, atMs: world.nowMs }
         if (!suspects.delete(name)) report(world, 'order', failure, 'without a suspicion')

@@ -125,8 +125,10 @@ class CallsBeside {
     time('message', 'request', () => node.request(to.name, 'beside'))
     time('message', 'send', () => node.channel('beside').send(to.name, ''))
     time('message', 'publish', (id) => Promise.all([this.#arrival(id, to), topic.publish(id)]))
+    // Among two members, only the slow one can confirm an event.
+    const options = world.plan.nodes > 2 ? {} : ({ acks: 1 } as const)
     time('message', 'broadcast', (id) =>
-      Promise.all([this.#arrival(id, to), node.broadcast('beside', id)]),
+      Promise.all([this.#arrival(id, to), node.broadcast('beside', id, options)]),
     )
     time('hit', 'hit', async (id) => await this.#storesByRun.get(run)?.api.increment(id))
     if (world.plan.nodes > 2) {
