@@ -61,10 +61,11 @@ declare module 'dd-trace'
 declare module 'dd-trace/register.js'
 declare module 'fastify' {
   type Reply = { code(status: number): Reply; send(text: string): Reply }
-  export default function Fastify(): {
-    get(path: string, handler: (request: unknown, reply: Reply) => unknown): void
+  type App = {
+    get(path: string, handler: (request: unknown, reply: Reply) => unknown): App
     listen(options: { port: number }): Promise<string>
   }
+  export default function Fastify(): App
 }
 `
 

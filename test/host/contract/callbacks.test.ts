@@ -62,6 +62,8 @@ test('subscribers of one trigger or topic each keep their own context', async ()
     await rig.cluster.complete(tenant.run(name, () => pubsub.subscribe(NAME, note, {})))
   }
   tenant.run('sender', () => emitter.emit({ topic: NAME }, note))
+  // The callback waits until the node has taken the message.
+  await rig.cluster.run(100)
   await pubsub.publish(NAME, 1)
   await rig.cluster.run(100)
   expect(seen).toEqual(['ann', 'bob', 'sender', 'ann', 'bob'])

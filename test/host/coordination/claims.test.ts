@@ -184,10 +184,11 @@ describe('messages about keys', () => {
       { free: { key: 'k', run: 'a-1', token: 1 }, hasWon: true },
       { awaits: { key: 'k', patienceMs: 50, hasBacklog: true, isFailing: false } },
     ]
-    const text = writeRequests('term 1', requestsUntil(5000), 1000)
+    const text = writeRequests('term 1', requestsUntil(5000), 1000, { 3: 7 })
     expect(readRequests(text, 70_000)).toEqual({
       termId: 'term 1',
       requests: requestsUntil(74_000),
+      cursors: { 3: 7 },
     })
   })
 

@@ -5,20 +5,20 @@ import { simCluster } from '../../../../src/testing/index.ts'
 
 const NODES = 30
 
-/** Starts a cluster, and returns a function that pings all other members from the first. */
+/** Starts a cluster, and returns a function that pings all other members from the newest. */
 async function overTcp(delayMs: number, turnMs = 0) {
   const options = () => ({ tcpOnly: true, logger: false as const })
-  const cluster = await simCluster({ nodes: NODES, delayMs, options })
+  const cluster = await simCluster({ nodes: NODES - 1, delayMs, options })
   onTestFinished(() => cluster.close())
-  // The tunnels of the start close.
-  await cluster.run(120_000)
+  // Members that start together compare their values, each with all others.
+  const node = await cluster.add('new')
+  await cluster.until(() => cluster.viewsAgree())
   if (turnMs > 0) for (const name of cluster.names) cluster.busy(name, turnMs)
-  const node = cluster.node('n1')
   // Gossip has not connected this node to all members yet.
   expect(node.metrics().tunnels_open).toBeLessThan(NODES - 5)
   const pingAll = (timeoutMs?: number) =>
     cluster.complete(
-      Promise.all(cluster.names.slice(1).map((name) => node.ping(name, { timeoutMs }))),
+      Promise.all(cluster.names.slice(0, -1).map((name) => node.ping(name, { timeoutMs }))),
     )
   return { cluster, node, pingAll }
 }
@@ -38,7 +38,11 @@ test('a ping of a silent member ends within its timeoutMs', async () => {
   const { cluster, node } = await overTcp(1)
   cluster.crash('n2')
   const startMs = cluster.nowMs
-  const ping = cluster.complete(node.ping('n2', { timeoutMs: 200 }))
+  let endMs = Number.POSITIVE_INFINITY
+  const noteEnd = () => {
+    endMs = cluster.nowMs
+  }
+  const ping = cluster.complete(node.ping('n2', { timeoutMs: 200 }).finally(noteEnd))
   await expect(ping).rejects.toMatchObject({ code: 'HEARSAY_TIMEOUT' })
-  expect(cluster.nowMs - startMs).toBeLessThan(250)
+  expect(endMs - startMs).toBeLessThan(250)
 })

@@ -176,7 +176,9 @@ test('no span has a payload, even where an error of hearsay quotes it', async ()
     web.request('n2', 'echo', 'secret', { answer: { schema } }),
   ]
   const errors = await rig.checkout(() => Promise.all(calls().map((call) => call.catch(String))))
-  expect(errors).toEqual(Array(4).fill(expect.stringContaining('secret')))
+  const [notJson, ...quoting] = errors
+  expect(notJson).toContain('6 bytes of text that is not JSON')
+  expect(quoting).toEqual(Array(3).fill(expect.stringContaining('secret')))
   expect(rig.sdk.spans.filter(({ hasFailed }) => hasFailed)).toHaveLength(5)
   expect(JSON.stringify(rig.sdk.spans)).not.toContain('secret')
 })
