@@ -138,6 +138,7 @@ function addMessaging(parts: ReturnType<typeof addNetwork>) {
   const isBesideSerf = config.application === 'serf'
   const messenger = new Messenger({
     ...{ bindContext, clock, commands, faults, gate, limits, links, logger, selfName },
+    waitUntilReady: parts.waitUntilReady,
     reads: machine.state,
     hasTree: !isBesideSerf && !config.strict,
     members: () => machine.memberViews(),

@@ -26,6 +26,7 @@ import { Channels } from './channels/channels.ts'
 import { LargeEvents } from './large-events/large-events.ts'
 import { LargeMessages } from './large-events/large-messages.ts'
 import { EarlierWrites } from './messages/earlier-writes.ts'
+import { EarlyMessages } from './messages/early-messages.ts'
 import { decodeEnvelope, encodeEnvelope, KIND } from './messages/envelope.ts'
 import { decodeHeaders, withoutHeaders } from './messages/headers.ts'
 import type { JoinGate } from './messages/join-gate.ts'
@@ -49,6 +50,8 @@ export interface MessengerParts extends Omit<TopicsHost, 'largeEvents'> {
   readonly faults: Faults
   readonly links: Links
   readonly gate: JoinGate
+  /** Whether the application gets its node only when the gate opens. */
+  readonly waitUntilReady?: boolean | undefined
   readonly reads: StateReads
   readonly limits: NodeLimits
   readonly members: () => readonly MemberView[]
@@ -79,6 +82,7 @@ export class Messenger implements NodeMessages, LinkUser, Part {
   readonly warnings: MessageWarnings
   readonly #parts: MessengerParts
   readonly #channels: Channels
+  readonly #early: EarlyMessages
   readonly #large: LargeMessages
   readonly #topicChannels: Channels
 
@@ -86,6 +90,8 @@ export class Messenger implements NodeMessages, LinkUser, Part {
     this.#parts = parts
     const warnings = new MessageWarnings(parts)
     this.warnings = warnings
+    const started = parts.waitUntilReady ? parts.gate.opened : undefined
+    this.#early = new EarlyMessages(parts.clock, started)
     this.writes = new EarlierWrites(parts)
     this.sender = new Sender({ ...parts, warnings, deliver: this.deliver })
     const sender = this.sender
@@ -159,6 +165,10 @@ export class Messenger implements NodeMessages, LinkUser, Part {
 
   markMessage(): Parcel | undefined {
     return this.writes.markMessage()
+  }
+
+  waitBefore(bytes: Uint8Array): Promise<unknown> | undefined {
+    return this.#early.waitBefore(bytes)
   }
 
   waitAfter(bytes: Uint8Array, from: string): Promise<unknown> | undefined {

@@ -7,7 +7,8 @@
 //
 // The messages of a burst enter the queue one by one, so a slow listener cannot block the event loop for all of them.
 //
-// Behind the write marks of the sender, the queue pauses until those writes are here. Urgent messages go on.
+// Behind the write marks of the sender, the queue pauses until those writes are here, and during the start until
+// the application has its node. Urgent messages go on.
 
 import { BATCH_CALLS, PacedQueue } from '../../base/async/paced-queue.ts'
 import { noteReading } from '../../base/async/slice.ts'
@@ -28,6 +29,7 @@ export interface InboxParts {
   readonly deliver: (message: Uint8Array) => Verdict
   readonly burstIn: (message: Uint8Array) => Burst | undefined
   readonly isUrgent: (message: Uint8Array) => boolean
+  readonly waitBefore: (message: Uint8Array) => Promise<unknown> | undefined
   readonly waitAfter: (message: Uint8Array) => Promise<unknown> | undefined
   readonly onRefusal: (refusal: number) => void
   /** Called after each iteration that has delivered waiting messages. */
@@ -77,6 +79,8 @@ export class Inbox {
     const hasTime = () => this.#parts.clock.now() - connection.heardMs < DIRECT_MS
     const startMs = this.#parts.clock.now()
     const isSound = connection.read(queue, (message) => {
+      const wait = this.#parts.waitBefore(message)
+      if (wait !== undefined) this.#pauseFor(Promise.all([this.#pause, wait]))
       const burst = this.#parts.burstIn(message)
       if (burst !== undefined) this.#addBurst(burst, connection.lastNumber, session)
       const isDirect = this.isEmpty && (++count === 1 || (count <= BATCH_CALLS && hasTime()))

@@ -21,6 +21,8 @@ export interface LinkUser {
   isUrgent(message: Uint8Array, from: string): boolean
   /** The message that must precede those of the application. A link sends it again whenever it is another object. */
   markMessage(): Parcel | undefined
+  /** The wait of a message that has just arrived, and of those behind it. It never rejects. */
+  waitBefore(message: Uint8Array): Promise<unknown> | undefined
   /** The wait of the messages behind a delivered one, if they must wait. It never rejects. */
   waitAfter(message: Uint8Array, from: string): Promise<unknown> | undefined
   /** Undefined unless the message consists of several. `deliver` then gets it after those. */

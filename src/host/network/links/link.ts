@@ -80,6 +80,7 @@ export class Link {
       deliver: (message) => parts.deliver(message, name),
       isUrgent: (message) => parts.isUrgent(message, name),
       burstIn: (message) => parts.burstIn(message, name),
+      waitBefore: (message) => parts.waitBefore(message),
       waitAfter: (message) => parts.waitAfter(message, name),
       onRefusal: (refusal) => void this.#refusalsToTell.push(refusal),
       onIterationEnd: () => this.#confirmDelivered(),

@@ -127,6 +127,7 @@ export class Links {
       isUrgent: (message, from) => user.isUrgent(message, from),
       markMessage: () => user.markMessage(),
       burstIn: (message, from) => user.burstIn(message, from),
+      waitBefore: (message) => user.waitBefore(message),
       waitAfter: (message, from) => user.waitAfter(message, from),
       pingAfterMs: (name) => user.pingAfterMs(name),
       sessionEnded: (end) => {
