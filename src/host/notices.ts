@@ -23,7 +23,9 @@ export function passNotice(to: Assembly, notice: Notice): void {
     case 'event':
       if (notice.event.name !== TRACE_EVENT) to.separation.noteHistory()
       to.coordination.hear(notice)
-      return afterWrites(to, notice, () => to.broadcasting.hear(notice))
+      return to.messenger.early.pass(() =>
+        afterWrites(to, notice, () => to.broadcasting.hear(notice)),
+      )
     case 'topic-event':
       return afterWrites(to, notice, () => to.messenger.topics.hear(notice))
     case 'topic-events-missed':
@@ -35,7 +37,9 @@ export function passNotice(to: Assembly, notice: Notice): void {
       to.storage.keysChanged?.(notice.keys)
       return to.hub.emitKeys(notice.keys)
     case 'message':
-      return to.hub.emitMessage(notice.payload, notice.from.toString(), notice.member)
+      return to.messenger.early.pass(() =>
+        to.hub.emitMessage(notice.payload, notice.from.toString(), notice.member),
+      )
     case 'link':
       return to.links.accept(notice)
     case 'tunnel':

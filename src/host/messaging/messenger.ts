@@ -75,6 +75,7 @@ export class Messenger implements NodeMessages, LinkUser, Part {
   readonly slowMembers: SlowMembers
   readonly sender: Sender
   readonly writes: EarlierWrites
+  readonly early: EarlyMessages
   readonly requests: Requests
   readonly request: NodeMessages['request']
   readonly onRequest: NodeMessages['onRequest']
@@ -82,7 +83,6 @@ export class Messenger implements NodeMessages, LinkUser, Part {
   readonly warnings: MessageWarnings
   readonly #parts: MessengerParts
   readonly #channels: Channels
-  readonly #early: EarlyMessages
   readonly #large: LargeMessages
   readonly #topicChannels: Channels
 
@@ -91,7 +91,7 @@ export class Messenger implements NodeMessages, LinkUser, Part {
     const warnings = new MessageWarnings(parts)
     this.warnings = warnings
     const started = parts.waitUntilReady ? parts.gate.opened : undefined
-    this.#early = new EarlyMessages(parts.clock, started)
+    this.early = new EarlyMessages(parts.clock, started)
     this.writes = new EarlierWrites(parts)
     this.sender = new Sender({ ...parts, warnings, deliver: this.deliver })
     const sender = this.sender
@@ -168,7 +168,7 @@ export class Messenger implements NodeMessages, LinkUser, Part {
   }
 
   waitBefore(bytes: Uint8Array): Promise<unknown> | undefined {
-    return this.#early.waitBefore(bytes)
+    return this.early.waitBefore(bytes)
   }
 
   waitAfter(bytes: Uint8Array, from: string): Promise<unknown> | undefined {

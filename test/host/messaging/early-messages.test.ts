@@ -19,17 +19,21 @@ test.each([1, 2, 3])(
           .send(name, 'hello')
           .then(() => 'taken', String),
       )
+      void old.broadcast('welcome')
+      void old.send(name, Uint8Array.of(1))
       calls.push(old.request(name, 'version').then(({ text }) => text, String))
     })
 
     const newcomer = await cluster.add('new')
     const greetings: string[] = []
     newcomer.channel('greetings').on(({ text }) => void greetings.push(text))
+    newcomer.on('user', ({ name }) => void greetings.push(name))
+    newcomer.onMessage(() => void greetings.push('raw'))
     newcomer.onRequest('version', () => 'two')
 
     await cluster.run(1000)
     expect(await cluster.complete(Promise.all(calls))).toEqual(['taken', 'two'])
-    expect(greetings).toEqual(['hello'])
+    expect(greetings.sort()).toEqual(['hello', 'raw', 'welcome'])
   },
 )
 

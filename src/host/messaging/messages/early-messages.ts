@@ -1,8 +1,7 @@
-// Holds the messages for the application that arrive while `createNode` still waits. Other members see this
-// node by then, but its application has had no chance to register a listener.
+// Holds the messages and events for the application that arrive while `createNode` still waits. Other members
+// see this node by then, but its application has had no chance to register a listener.
 
-import { deferred } from '../../base/async/waiting.ts'
-import type { Clock } from '../../base/clock.ts'
+import type { Alarm, Clock } from '../../base/clock.ts'
 import { isInternal } from '../../base/reserved-names.ts'
 import { decodeEnvelope, KIND } from './envelope.ts'
 import { withoutHeaders } from './headers.ts'
@@ -19,34 +18,37 @@ const HELD_KINDS: readonly number[] = [
 
 export class EarlyMessages {
   readonly #clock: Clock
-  readonly #over = deferred()
-  #isOver: boolean
-  #isHolding = false
+  /** Undefined once nothing is held any more. */
+  #held: (() => void)[] | undefined
+  #limit: Alarm | undefined
 
   /** `started` resolves when the application gets its node; undefined if it has it at once. */
   constructor(clock: Clock, started: Promise<void> | undefined) {
     this.#clock = clock
-    this.#isOver = started === undefined
+    this.#held = started && []
     void started?.then(() => clock.soon(this.#end))
   }
 
-  /** The wait of this message and those behind it; undefined if it may be delivered. */
+  /** Delivers now, or later in the order of the calls. */
+  pass(deliver: () => void): void {
+    if (this.#held === undefined) return deliver()
+    if (this.#held.push(deliver) > 1) return
+    this.#limit = this.#clock.alarm(this.#end)
+    this.#limit.set(this.#clock.now() + HOLD_MS)
+  }
+
+  /** The wait of a message on a link, and of those behind it; undefined if it may be delivered. */
   waitBefore(bytes: Uint8Array): Promise<void> | undefined {
-    if (this.#isOver) return undefined
+    if (this.#held === undefined) return undefined
     const envelope = decodeEnvelope(withoutHeaders(bytes))
     if (envelope === undefined || !HELD_KINDS.includes(envelope.kind)) return undefined
-    if (isInternal(envelope.name)) return undefined
-    if (!this.#isHolding) {
-      this.#isHolding = true
-      const limit = this.#clock.alarm(this.#end)
-      limit.set(this.#clock.now() + HOLD_MS)
-      void this.#over.promise.then(() => limit.clear())
-    }
-    return this.#over.promise
+    return isInternal(envelope.name) ? undefined : new Promise((resolve) => this.pass(resolve))
   }
 
   readonly #end = (): void => {
-    this.#isOver = true
-    this.#over.resolve()
+    const held = this.#held ?? []
+    this.#held = undefined
+    this.#limit?.clear()
+    for (const deliver of held) deliver()
   }
 }
