@@ -42,9 +42,9 @@ export class EventBatcher {
     this.#deliveredMs.push(nowMs)
   }
 
-  /** Whether a further event would be part of a stream. */
-  isStream(nowMs: number): boolean {
-    return nowMs - (this.#deliveredMs[0] as number) < WINDOW_MS
+  /** Whether a further event would be part of a stream. A node that is behind sees the events of others `lateMs` late. */
+  isStream(nowMs: number, lateMs = 0): boolean {
+    return nowMs - (this.#deliveredMs[0] as number) < WINDOW_MS + lateMs
   }
 
   add(event: EncodedEvent): void {

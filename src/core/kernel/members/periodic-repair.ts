@@ -56,8 +56,9 @@ export function pushPullTick(parts: Parts): void {
 export function earlyPushPull(parts: Parts): void {
   const { members, timers, now } = parts
   if (parts.membership.leaving || parts.joinFlood.roundsLeft > 0) return
+  // A member that is behind reads no changes between its turns, which proves no quiet.
   const restsAt = Math.min(
-    parts.changedMs + COMPARE_QUIET_MS,
+    parts.changedMs + COMPARE_QUIET_MS + parts.awareness.graceMs(now),
     parts.changesSinceMs + COMPARE_LATEST_MS,
   )
   if (restsAt > now) return timers.set('early-push-pull', restsAt, { kind: 'early-push-pull' })
