@@ -62,6 +62,8 @@ export interface Run {
   clockOffsetMs: number
   /** When its clock was set so wrong that writes may wait. */
   skewedMs?: number
+  /** When it last wrote a value that fits no packet. */
+  largeWriteMs?: number
 }
 
 /** A fault, and the members that it has met. */
@@ -91,8 +93,6 @@ export interface Call<T> {
   settledMs: number
   /** The size of a published message. */
   sizeBytes?: number
-  /** The size of a written value. */
-  valueBytes?: number
   value?: T
   error?: Error
 }
@@ -124,6 +124,8 @@ export interface Workload {
 export type MakeWorkload = (world: World, random: Random) => Workload
 
 export const NEVER = Number.POSITIVE_INFINITY
+/** A larger value travels only by TCP. */
+const PACKET_VALUE_BYTES = 900
 /** A bound on time grows by this many turns of the busiest process: some exchanges, with two turns at each end. */
 const SLACK_TURNS = 20
 /** The causes with which a call fails at a full queue or table. An answer that finds no room has `failed`. */
@@ -209,6 +211,11 @@ export class World {
     })
     for (const workload of this.#workloadsOf(run)) workload.start(run)
     return run
+  }
+
+  /** Records that a process writes this text into the shared state. */
+  noteValue(run: Run, text: string): void {
+    if (text.length > PACKET_VALUE_BYTES) run.largeWriteMs = this.nowMs
   }
 
   /** Makes one round of calls of every workload. */

@@ -40,15 +40,26 @@ export const members: MakeWorkload = (world) => {
       const suspects = new Set<string>()
       run.node.on('member-suspect', ({ member }) => suspects.add(member.name))
       run.node.on('member-refuted', ({ member }) => suspects.delete(member.name))
+      const failed = new Set<string>()
+      const noteFailure = ({ name, address }: Pick<Failure, 'name' | 'address'>) => {
+        const failure = { by: run, name, address, atMs: world.nowMs }
+        failed.add(name)
+        failures.push(failure)
+        return failure
+      }
+      run.node.on('member-join', ({ member }) => failed.delete(member.name))
+      run.node.on('member-failed', ({ member }) => {
+        const failure = noteFailure(member)
+        if (!suspects.delete(member.name)) report(world, 'order', failure, 'without a suspicion')
+      })
       // Tiny limits hold fewer events than one step may bring. After that gap, an application reads the table.
       run.node.on('gap', ({ missed }) => {
         if (!world.plan.hasTinyLimits || !missed) return
-        for (const { name } of run.node.members({ status: 'suspect' })) suspects.add(name)
-      })
-      run.node.on('member-failed', ({ member: { name, address } }) => {
-        const failure = { by: run, name, address, atMs: world.nowMs }
-        if (!suspects.delete(name)) report(world, 'order', failure, 'without a suspicion')
-        failures.push(failure)
+        for (const member of run.node.members()) {
+          if (member.status === 'suspect') suspects.add(member.name)
+          const isNew = suspects.has(member.name) && !failed.has(member.name)
+          if (member.status === 'failed' && isNew) noteFailure(member)
+        }
       })
     },
     act() {},

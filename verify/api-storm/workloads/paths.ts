@@ -28,8 +28,6 @@ const SPREAD_MS = 5000
 /** A publisher's messages may stay missing for this time before the `gap`. */
 const GAP_MS = 32_000
 const PACKET_BYTES = 800
-/** A larger value fits no packet. */
-const VALUE_BYTES = 1400
 /** A message waits so long for the earlier writes of its sender. */
 const WRITES_MS = 10_000
 
@@ -75,10 +73,9 @@ function stallMs({ calls, nowMs }: World, { outage, run }: End): number {
 }
 
 /** Nor can such a value pass. The later events and messages of its writer wait for it. */
-function heldMs({ calls }: World, { outage, run }: End): number {
-  const isStuck = ({ atMs, run: writer, valueBytes = 0 }: Call<unknown>) =>
-    writer === run && valueBytes > VALUE_BYTES && atMs > outage.fromMs - SPREAD_MS
-  return WITHOUT_TCP.some((kind) => kind === outage.kind) && calls.some(isStuck) ? WRITES_MS : 0
+function heldMs({ outage, run }: End): number {
+  const isStuck = (run.largeWriteMs ?? -NEVER) > outage.fromMs - SPREAD_MS
+  return isStuck && !CUTS.includes(outage.kind) ? WRITES_MS : 0
 }
 
 class Rounds {
@@ -127,7 +124,7 @@ class Rounds {
     const { node } = run
     const limitMs = SPREAD_MS + world.slackMs
     const arrivalOf = (call: Call<unknown>) => () => this.#arrivals.timeOf(call, far)
-    const dueMs = limitMs + heldMs(world, end)
+    const dueMs = limitMs + heldMs(end)
     const event = world.call(run, 'broadcast', (id) => node.broadcast('around', textOf(id, 20)))
     this.#expect(end, 'event goes around a broken path', event, dueMs, arrivalOf(event))
     const message = world.call(run, 'publish around', (id) =>

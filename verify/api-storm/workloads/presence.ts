@@ -41,11 +41,13 @@ export const presence: MakeWorkload = (world, random) => {
     const old = open[random.below(8)]
     if (old === undefined) {
       const [room, user] = [pick(random, ROOMS), pick(random, USERS)]
+      world.noteValue(run, meta.text)
       const tracked = run.node.presence<Meta>(room).track(user, meta)
       return void versions.push({ run, room, user, tracked, ...times })
     }
     old.toMs = world.nowMs
     if (random.chance(0.7)) return old.tracked.untrack()
+    world.noteValue(run, meta.text)
     old.tracked.update(meta)
     versions.push({ ...old, ...times })
   }

@@ -46,7 +46,7 @@ export const transport: MakeWorkload = (world, random) => {
   function write(run: Run): void {
     const value = textOf(world.calls.length, pick(random, [5, 5, 5, 1150, 5000]))
     const call = world.call(run, 'write', (id) => run.node.state.map('m').set(`${id}`, value))
-    call.valueBytes = value.length
+    world.noteValue(run, value)
     cluster.after(spreadMs, () => {
       for (const other of world.readers)
         reads.push({ call, run: other, hasValue: other.node.state.map('m').has(`${call.id}`) })
