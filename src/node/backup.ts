@@ -58,7 +58,7 @@ export async function salvageFolder(
     const file = await replace(path, salvage(readPastDamage(bytes, known), wallMs))
     return {
       ...file,
-      remark: `a value whose last change was lost is missing, outdated or back; the original is ${path}.damaged`,
+      remark: `a value whose last change was lost is missing, outdated or back, and a job whose end was lost runs again; the original is ${path}.damaged`,
     }
   } finally {
     await unlock()

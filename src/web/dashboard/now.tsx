@@ -113,7 +113,8 @@ function Invitation() {
   if (first === undefined || others.length > 0) return null
   return (
     <p>
-      Start another: <code>hearsay agent --join {first.address}</code>
+      Start another, with the label and the key of this one:{' '}
+      <code>hearsay agent --join {first.address} --label LABEL</code>
     </p>
   )
 }
