@@ -31,6 +31,8 @@ export interface HoldParts {
   readonly write: (note: Note) => void
   /** Resolves when most replicas have the note, with their notes of the same run. */
   readonly exchange: (note: Note) => Promise<readonly Note[]>
+  /** Merges the notes in a database that all members share; undefined without one. */
+  readonly reread: () => Promise<unknown> | undefined
 }
 
 /** A cut-off node looks for a quorum at this interval, so that a stall uses up no more of the note than it lasts. */
@@ -69,8 +71,15 @@ export class Hold implements Expiring {
     return this.#parts.clock.now() < this.#renewedMs + NOTE_MS
   }
 
-  /** Asks the replicas what has happened to the run. */
+  /** Asks the replicas what has happened to the run. A runner behind a partition may have stored its end. */
   async history(): Promise<RunStatus> {
+    const status = await this.#exchange()
+    const seemsCutOff = !status.isOver && status.starts > status.declined
+    const reread = seemsCutOff ? this.#parts.reread() : undefined
+    return reread === undefined ? status : reread.then(() => this.#exchange())
+  }
+
+  async #exchange(): Promise<RunStatus> {
     const notes = await this.#parts.exchange(this.#renewed())
     this.#note = notes.reduce(joined, this.#note)
     return this.#note
@@ -83,13 +92,13 @@ export class Hold implements Expiring {
     this.#isRunning = true
     this.#write({ starts: this.#note.starts + 1, runner: selfName })
     if (this.#parts.isLeaving()) this.leave()
-    await this.history()
+    await this.#exchange()
   }
 
   /** Resolves when most replicas know that the job has not begun after the start that was counted here. */
   async decline(): Promise<void> {
     this.#write({ declined: this.#note.starts })
-    await this.history()
+    await this.#exchange()
   }
 
   /** This node begins to leave, so the end of its process will be no crash. */

@@ -76,6 +76,7 @@ export class OpenRuns implements Part {
       isCutOff,
       write: (note) => this.table.writeNote(note),
       exchange: (note) => this.#exchange(note),
+      reread: () => rows.reread?.(),
     }
     onRequest(REQUEST, async ({ text }) => {
       const [note] = text === '' ? [] : readNotes(JSON.parse(text), clock.now())

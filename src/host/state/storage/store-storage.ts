@@ -76,6 +76,7 @@ export class StoreStorage implements Storage {
   #hasGivenUp = false
   #running: Promise<void> | undefined
   #waiting: Promise<void> | undefined
+  #rereading: Promise<unknown> | undefined
 
   constructor(parts: StoreStorageParts) {
     const { clock, rows } = parts
@@ -86,6 +87,7 @@ export class StoreStorage implements Storage {
     this.#nextFlush = new Deadline(clock, () => this.#flushRows())
     this.#nextReview = new Deadline(clock, () => void this.#review())
     rows.onChange = () => this.#nextFlush.by(clock.now() + GROUP_MS)
+    rows.reread = () => this.#reread()
     parts.onRequest(REQUEST, ({ from, text }) => this.#answer(from, text))
   }
 
@@ -218,6 +220,16 @@ export class StoreStorage implements Storage {
   }
 
   // ---- all members ------------------------------------------------------------------------
+
+  /** Goes on without a database that fails or is slow. Calls at the same time share one read. */
+  #reread(): Promise<unknown> {
+    const { clock, store } = this.#parts
+    this.#rereading ??= new StoreDisk(this.#parts, store)
+      .load()
+      .catch(() => {})
+      .finally(() => (this.#rereading = undefined))
+    return waitAtMost(clock, { timeoutMs: ASK_MS }, this.#rereading)
+  }
 
   settled(): Promise<void> | undefined {
     const { durability, hasPeers } = this.#parts

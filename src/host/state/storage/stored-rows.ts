@@ -33,6 +33,8 @@ const PURGE_EVERY = 100_000
 export class StoredRows {
   /** Set while changes are wanted. Called for the first one after each `take`. */
   onChange: (() => void) | undefined
+  /** Set if members share their storage. Merges what the others have stored, also those behind a partition. */
+  reread: (() => Promise<unknown>) | undefined
   readonly #clock: Clock
   readonly #tableByName = new Map<string, RowTable<StoredRow>>()
   readonly #changeByKey = new Map<string, Change>()

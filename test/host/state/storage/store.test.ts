@@ -243,6 +243,26 @@ describe('a scheduled job', () => {
     },
   )
 
+  async function endedBehindPartition(seed: number, isDown: boolean) {
+    const store = virtualStore()
+    const options = { logger: false, state: { store } } as const
+    const { cluster, runner, runs, tick } = await scheduledRig({ nodes: 3, seed, options })
+    await tick(1, { tookMs: 3000 })
+    const { name } = runner()
+    store.isDown = isDown
+    cluster.partition([name])
+    await cluster.run(90_000)
+    return runs.map(({ result }) => result)
+  }
+
+  test.each([1, 2, 3, 4, 5])('that ends behind a partition runs once (seed %i)', async (seed) => {
+    expect(await endedBehindPartition(seed, false)).toEqual(['succeeded'])
+  })
+
+  test('that may have been cut off runs again while the database is down', async () => {
+    expect(await endedBehindPartition(1, true)).toEqual(['succeeded', 'succeeded'])
+  })
+
   test.each([10_000, 86_400_000])(
     'that has finished does not after %i ms, and keeps its history',
     async (downMs) => {
