@@ -188,7 +188,9 @@ export class KeyedWrites {
     this.#deletesBySlot.set(slot, open)
     try {
       const earlier = this.#earlierWrites(place, write.options)
-      const [written, marks] = await Promise.all([this.#put(write), earlier])
+      // A refusal that is thrown at once would leave a later rejection of the fetch unhandled.
+      const put = async () => await this.#put(write)
+      const [written, marks] = await Promise.all([put(), earlier])
       const isLast = this.#deletesBySlot.get(slot) === open
       return isLast && hasSurvivor(this.#parts.reads, place, marks)
         ? await this.#put(write)

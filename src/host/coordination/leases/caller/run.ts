@@ -39,7 +39,7 @@ export class Run {
   readonly token: number
   /** The claim with which it has asked. */
   readonly bid: Claim
-  /** What it has found out about the losses of earlier holders. */
+  /** The losses of earlier holders that it has found. */
   settled: readonly Trace[] = []
   readonly #parts: RunParts
   readonly #writesBefore: number
