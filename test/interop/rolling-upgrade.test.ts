@@ -83,7 +83,9 @@ async function replace(place: number, dist: string): Promise<void> {
   await deployment.at((place + 1) % PLACES.length).ask('clearConfig')
   const one = deployment.launch(dist, place)
   const written = lives.flatMap((life) => (life.place === place ? life.confirmed : []))
-  if (dist === TODAY) expect(await one.ask('fromFolder')).toEqual(expect.arrayContaining(written))
+  // The answer also shows that the process has subscribed.
+  const fromFolder = await one.ask('fromFolder')
+  if (dist === TODAY) expect(fromFolder).toEqual(expect.arrayContaining(written))
   publishedAtStart.set(place, await published())
   await one.ask('serve')
   await deployment.untilAllMeet()
