@@ -22,8 +22,8 @@ const [before, now] = [await loadLibrary('last release'), await loadLibrary('tod
 let breaks = 0
 for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
   const scenario = drawScenario(seed)
-  const expected = expectedIn(scenario)
-  if (expected) console.log(`  expected in seed ${seed}, ${scenario.event}: ${expected.cause}`)
+  for (const { cause } of expectedIn(scenario))
+    console.log(`  expected in seed ${seed}, ${scenario.event}: ${cause}`)
   await compare(scenario, async (...run) => dropExpected(scenario, await playScenario(...run)))
   await compare(drawApplication(seed), playOrders)
 }
