@@ -16,8 +16,8 @@ import { type Edit, type Library, loadLibrary } from './releases/library.ts'
 const TAKES_TURNS: Edit = { file: 'shared/host.js', from: ' && isPrompt(one)', to: '' }
 const REFUSES_NOTHING: Edit = {
   file: 'shared/host.js',
-  from: '.refuses(arrival)) this.#refuse(',
-  to: ' && false) this.#refuse(',
+  from: '!shedder.refuses(request.arrival)',
+  to: 'true',
 }
 const ESTIMATES = {
   'both estimates': [],
