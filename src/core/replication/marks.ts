@@ -151,5 +151,7 @@ function sourceOf(parts: StateFacts, { from, mark, rounds }: MarkWait): Member |
 
 function pauseMs(parts: StateFacts, from: string, rounds: number): number {
   const rttMs = findPartner(parts, from)?.rttMs ?? 0
-  return Math.min(PAUSE_MS_MAX, FIRST_PAUSE_MS * 2 ** rounds + rttMs)
+  const pauseMs = Math.min(PAUSE_MS_MAX, FIRST_PAUSE_MS * 2 ** rounds + rttMs)
+  // A node that is behind may not have read the writes yet. Fetches would keep it behind.
+  return pauseMs + parts.awareness.graceMs(parts.now)
 }
