@@ -13,11 +13,14 @@ const examples = redisReplacements()
 const NODE = `import { createNode } from 'hearsay'
 export const node = await createNode({ label: 'redis-page', bind: '127.0.0.1:0', logger: false })
 `
-/** Servers listen on any free port of this machine, whatever the example says. */
+/** Servers listen on any free port of this machine, whatever the example says. A path is the lock of a data folder. */
 const MAIN = `import { Server } from 'node:net'
 import { node } from './node.mjs'
 const { listen } = Server.prototype
-Server.prototype.listen = function () { return listen.call(this, 0, '127.0.0.1') }
+Server.prototype.listen = function (...args) {
+  const isPath = typeof (args[0]?.path ?? args[0]) === 'string'
+  return isPath ? listen.apply(this, args) : listen.call(this, 0, '127.0.0.1')
+}
 await import(process.argv[2])
 await node.leave()
 process.exit(0)
@@ -43,7 +46,10 @@ test.each(examples.map((code, at) => [code.split('\n')[0] ?? '', at, code] as co
     const files = { 'node.mjs': NODE, 'main.mjs': MAIN, 'example.mjs': code }
     for (const [name, text] of Object.entries(files)) writeFileSync(`${folder}/${name}`, text)
     const words = [`${folder}/main.mjs`, './example.mjs']
-    const { status, stderr } = spawnSync(process.execPath, words, { encoding: 'utf8' })
+    const { status, stderr } = spawnSync(process.execPath, words, {
+      encoding: 'utf8',
+      timeout: 30_000,
+    })
     expect({ status, stderr }).toEqual({ status: 0, stderr: '' })
   },
 )
