@@ -43,7 +43,9 @@ class Agent {
 
   /** Waits until it has the key of each earlier member, and adds its own. */
   async enter(): Promise<Agent> {
-    await until(`${this.name} is ready`, async () => (await this.ask('ready')).ok, START_MS)
+    const hasStarted = async () => this.program.ended || (await this.ask('ready')).ok
+    await until(`${this.name} is ready`, hasStarted, START_MS)
+    expect(this.program.ended, this.program.lines.join('\n')).toBe(false)
     for (const key of written)
       await until(`${this.name} has ${key}`, async () => (await this.ask(key)).ok, START_MS)
     const key = `state/maps/members/${this.name}`

@@ -1,5 +1,6 @@
 // Uses the main features on two nodes, with a data folder if one is given. Prints "done" at the end.
 
+import assert from 'node:assert'
 import { createNode } from 'hearsay'
 import { metricsText } from 'hearsay/health'
 import { expressStore } from 'hearsay/limits'
@@ -15,7 +16,9 @@ const common = {
 const a = await createNode({ name: 'a', ...common, ...(dataDir && { state: { dataDir } }) })
 const b = await createNode({ name: 'b', ...common, join: a.address })
 await b.ready({ atLeast: 2 })
-await a.state.map('flags').set('sale', true, { acks: 'all' })
+const write = a.state.map('flags').set('sale', true, { acks: 'all' })
+// The default folder is out of reach.
+await (dataDir ? write : assert.rejects(write, { reason: 'no-storage' }))
 await b.lock('report', () => {})
 await runOnce(a, 'report', () => {})()
 await expressStore(a, 'api').increment('client')
