@@ -17,6 +17,11 @@ process.on('exit', () => {
   for (const folder of folders) rmSync(folder, { recursive: true, force: true })
 })
 
+/** An agent refuses variables with its prefix that it does not know. */
+const env = Object.fromEntries(
+  Object.entries(process.env).filter(([name]) => !name.startsWith('HEARSAY_INTEROP_')),
+)
+
 /** A started program. */
 export class Program {
   readonly name: string
@@ -29,7 +34,7 @@ export class Program {
 
   constructor(name: string, command: string, words: readonly string[]) {
     this.name = name
-    this.#child = spawn(command, words, { stdio: ['pipe', 'pipe', 'pipe'] })
+    this.#child = spawn(command, words, { env, stdio: ['pipe', 'pipe', 'pipe'] })
     running.add(this.#child)
     this.#child.on('error', (error) => this.#end(`did not start: ${error.message}`))
     this.#child.on('exit', (code, signal) => this.#end(`ended: ${signal ?? `exit ${code}`}`))
