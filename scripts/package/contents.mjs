@@ -31,6 +31,12 @@ export function checkContents(folder, manifest) {
     const dead = links.filter((link) => !existsSync(join(folder, dirname(file), link)))
     if (dead.length > 0) throw new Error(`${file} links to missing pages: ${dead.join(', ')}`)
   }
+  for (const file of files.filter((one) => /\.md$|^llms\.txt$/.test(one))) {
+    const prose = readFileSync(join(folder, file), 'utf8').replaceAll(/^```.*?^```$/gms, '')
+    const links = prose.match(/(?<=\]\(|<img src=")[\w./-]+(?=[)#"])/g) ?? []
+    const dead = links.filter((link) => !existsSync(join(folder, dirname(file), link)))
+    if (dead.length > 0) throw new Error(`${file} links to missing files: ${dead.join(', ')}`)
+  }
   for (const name of PORTABLE) {
     const builtins = builtinsOf(join(folder, manifest.exports[`./${name}`].default))
     if (builtins.length > 0) throw new Error(`hearsay/${name} needs Node: ${builtins.join(', ')}`)

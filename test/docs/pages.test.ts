@@ -1,14 +1,15 @@
-// Tests that the links, commands, flags, scripts and files which the pages name exist.
+// Tests that the links, commands, flags, scripts and files which the pages name exist, and that no link leaves the package.
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, posix } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { programs } from '../../scripts/programs.mjs'
 import { commonFlags, fullCommandRows, rowOf } from '../../src/agent/catalog.ts'
-import { brokenLinks, codeSpans, files, type Page, page, pages, root } from './pages.ts'
+import { brokenLinks, codeSpans, files, links, type Page, page, pages, root } from './pages.ts'
 
 interface Manifest {
   readonly version: string
+  readonly files: readonly string[]
   readonly scripts: Readonly<Record<string, string>>
 }
 
@@ -27,6 +28,32 @@ describe('links', () => {
   for (const { path, prose } of [...all, ...inFolders]) {
     test(`of ${path} have a target`, () => expect(brokenLinks(path, prose)).toEqual([]))
   }
+})
+
+describe('links of the package', () => {
+  const shipped = ['README.md', 'LICENSE', 'package.json', ...manifest.files]
+  const isShipped = (path: string) => shipped.some((one) => `${path}/`.startsWith(`${one}/`))
+  const outside = ({ path, prose }: Pick<Page, 'path' | 'prose'>) =>
+    links(prose)
+      .map((target) =>
+        posix.join(posix.dirname(path), target.split('#')[0] || posix.basename(path)),
+      )
+      .filter((target) => !isShipped(target))
+      .map((target) => `${path}: ${target}`)
+
+  test('stay inside it: name any other file in backticks', () => {
+    const others = ['llms.txt', 'deploy/README.md', ...exampleReadmes()].map(page)
+    const texts = [...all, ...others].filter(({ path }) => isShipped(path))
+    expect(texts.flatMap(outside)).toEqual([])
+  })
+
+  test('may not lead to the sources, which it lacks', () => {
+    const prose = '[a](../src/index.ts) [b](api.md#x) [c](#y) <img src="../bench/a.png">'
+    expect(outside({ path: 'docs/guide.md', prose })).toEqual([
+      'docs/guide.md: src/index.ts',
+      'docs/guide.md: bench/a.png',
+    ])
+  })
 })
 
 function exampleReadmes(): readonly string[] {

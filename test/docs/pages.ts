@@ -115,9 +115,10 @@ function anchors({ prose }: Page): readonly string[] {
   return [...headings, ...ids]
 }
 
-/** The targets of the links in a text, without those to the web. */
+/** The targets of the links and pictures in a text, without those on the web. */
 export function links(text: string): readonly string[] {
-  const targets = [...text.matchAll(/\]\(([^)\s]+)\)/g)].map(([, target = '']) => target)
+  const found = text.matchAll(/\]\(([^)\s]+)\)|<(?:img src|a href)="([^"]+)"/g)
+  const targets = [...found].map(([, markdown, html]) => markdown ?? html ?? '')
   return targets.filter((target) => !/^[a-z]+:/.test(target))
 }
 
