@@ -1,13 +1,13 @@
 // The TypeScript compiler, asked about a project without building it.
 
-import { API, type Project } from 'typescript/unstable/sync'
+import { API, type Project } from 'typescript/sync'
 import { root } from './pages.ts'
 
 /** Returns the answer of `ask` for the project of a configuration file. */
 export function withProject<T>(config: string, ask: (project: Project) => T): T {
   const api = new API({ cwd: root })
   try {
-    const [project] = api.updateSnapshot({ openProjects: [config] }).getProjects()
+    const [project] = api.createSnapshot({ openProjects: [config] }).getProjects()
     if (project === undefined) throw new Error(`${config}: the compiler does not open it`)
     return ask(project)
   } finally {

@@ -15,8 +15,8 @@ import {
   type TypeLiteralNode,
   type TypeNode,
   type UnionTypeNode,
-} from 'typescript/unstable/ast'
-import type { Checker, Project, Symbol as TypeSymbol } from 'typescript/unstable/sync'
+} from 'typescript/ast'
+import type { Checker, Project, Symbol as TypeSymbol } from 'typescript/sync'
 import { withProject } from './compiler.ts'
 import { root } from './pages.ts'
 

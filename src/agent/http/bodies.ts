@@ -16,8 +16,7 @@ const DEPTH_MAX = 32
 const OBJECT_EXPECTED = 'a JSON object, in braces, expected'
 
 export type Reading<T> =
-  | { readonly ok: true; readonly value: T }
-  | { readonly ok: false; readonly refusal: Refusal }
+  { readonly ok: true; readonly value: T } | { readonly ok: false; readonly refusal: Refusal }
 
 /** Reads a JSON body. An empty one counts as `{}`. */
 export async function readBody<T>(

@@ -9,11 +9,7 @@ import { durationMs, durationText } from '../terminal/time.ts'
 import type { OptionRow } from './rows.ts'
 
 export type OptionValue =
-  | string
-  | number
-  | boolean
-  | readonly string[]
-  | Readonly<Record<string, string>>
+  string | number | boolean | readonly string[] | Readonly<Record<string, string>>
 
 export type Reading =
   | { readonly ok: true; readonly value: OptionValue }

@@ -24,8 +24,7 @@ export interface Order {
 }
 
 export type Answer =
-  | { readonly id: number; readonly output: unknown }
-  | { readonly id: number; readonly error: Error }
+  { readonly id: number; readonly output: unknown } | { readonly id: number; readonly error: Error }
 
 /** Runs jobs on this thread. It yields before each job, so that the user can interrupt it. */
 export function soloPool(): WorkerPool {

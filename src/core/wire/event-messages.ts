@@ -114,12 +114,7 @@ export interface EventReceipt extends FeedName {
 }
 
 export type EventMessage =
-  | EventBatch
-  | EventDigest
-  | EventSummary
-  | EventRequest
-  | EventRepair
-  | EventReceipt
+  EventBatch | EventDigest | EventSummary | EventRequest | EventRepair | EventReceipt
 
 // ---- writing ----------------------------------------------------------------------------
 

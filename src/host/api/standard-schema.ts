@@ -9,8 +9,7 @@ export interface StandardSchema<In = unknown, T = In> {
 }
 
 export type SchemaResult<T = unknown> =
-  | { readonly value: T; readonly issues?: undefined }
-  | { readonly issues: readonly SchemaIssue[] }
+  { readonly value: T; readonly issues?: undefined } | { readonly issues: readonly SchemaIssue[] }
 
 export interface SchemaIssue {
   readonly message: string

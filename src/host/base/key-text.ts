@@ -4,8 +4,7 @@
 
 /** A key, or the problem with its text. */
 export type KeyReading =
-  | { readonly ok: true; readonly key: Uint8Array }
-  | { readonly ok: false; readonly problem: string }
+  { readonly ok: true; readonly key: Uint8Array } | { readonly ok: false; readonly problem: string }
 
 const BASE64 = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/'
 const KEY_BYTES: readonly number[] = [16, 24, 32]

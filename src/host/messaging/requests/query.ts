@@ -7,9 +7,7 @@ type Result = QueryResult<Message>
 
 /** The outcome for one member: its answer, the error, or `missing` if it did not answer in time. */
 export type Reply =
-  | { readonly message: Message }
-  | { readonly refusal: Refusal }
-  | { readonly missing: string }
+  { readonly message: Message } | { readonly refusal: Refusal } | { readonly missing: string }
 
 export class RunningQuery implements Query<Message> {
   readonly #answers: Message[] = []

@@ -76,8 +76,7 @@ export function opOf(lattice: LatticeKind): fc.Arbitrary<SlotOp> {
 
 /** One replica applies an operation, or receives the slot of another. */
 export type Step =
-  | { readonly at: number; readonly op: SlotOp }
-  | { readonly at: number; readonly from: number }
+  { readonly at: number; readonly op: SlotOp } | { readonly at: number; readonly from: number }
 
 const REPLICAS = 3
 
