@@ -67,3 +67,33 @@ test.each([
 test('a node with time to spare fails each probe whose ack is late', () => {
   expect(play({ ...SLOW, lagMs: 0 }).fails).toEqual([true, true, true, true])
 })
+
+/** The relays that a node among 18 members asks about one that has refuted two suspicions. */
+function relaysAfterRefutations({ acksLate }: { readonly acksLate: boolean }): number {
+  const rig = new Rig({ pushPullIntervalMs: 0 })
+  for (let at = 2; at <= 18; at++) rig.packet(peerAddress(at), aliveOf(`n${at}`, peerAddress(at)))
+  for (const incarnation of [1, 2]) {
+    rig.packet(peerAddress(3), { kind: 'suspect', node: 'n2', from: 'n3', incarnation })
+    rig.packet(PEER, { ...aliveOf('n2', PEER), incarnation: incarnation + 1 })
+  }
+  if (acksLate) rig.packet(PEER, { kind: 'ack', seqNo: 999_999, payload: EMPTY })
+  for (const endMs = rig.now + 60_000; rig.now < endMs; ) {
+    rig.now = Math.max(rig.now, rig.core.deadline)
+    const sent = rig.sent(rig.step({ kind: 'tick' }))
+    const asked = sent.filter(({ message }) => message.kind === 'indirectPing')
+    if (asked.length > 0) return asked.length
+    for (const { message } of sent)
+      if (message.kind === 'ping' && message.node !== 'n2')
+        rig.packet(peerAddress(Number(message.node.slice(1))), {
+          kind: 'ack',
+          seqNo: message.seqNo,
+          payload: EMPTY,
+        })
+  }
+  return 0
+}
+
+test('a small cluster asks more relays about a member that may be cut off, but not about a slow one', () => {
+  expect(relaysAfterRefutations({ acksLate: false })).toBe(12)
+  expect(relaysAfterRefutations({ acksLate: true })).toBe(3)
+})

@@ -9,7 +9,6 @@ import type { Address } from '../../base/address.ts'
 import { EMPTY } from '../../base/bytes.ts'
 import { type Ack, encodeMessage, type Nack } from '../../wire/messages.ts'
 import { drop, notify, type Parts } from '../port/parts.ts'
-import { limitsNews } from '../port/rumors.ts'
 import type { Claim, Waiting } from '../swim/pending-pings.ts'
 import type { ProbeRound } from '../swim/probe.ts'
 import { sendNack } from './answering-pings.ts'
@@ -63,7 +62,7 @@ export function receiveAck(parts: Parts, ack: Ack, from: Address): void {
 function noteLateAck(parts: Parts, { seqNo }: Ack, from: Address): void {
   parts.awareness.noteLateAck(seqNo)
   const member = parts.members.findByAddress(from.key)
-  if (member !== undefined && limitsNews(parts)) parts.members.detours.ackedLate(member, parts.now)
+  if (member !== undefined) parts.members.detours.ackedLate(member, parts.now)
 }
 
 /**
