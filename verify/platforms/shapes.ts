@@ -1,4 +1,4 @@
-// The network shapes of docs/platforms.md. Each function receives the number of a host, from 1.
+// The network shapes of the platforms in docs/platforms.md. Each function receives the number of a host, from 1.
 
 import type { NodeOptions } from 'hearsay'
 import type { Entry } from '../support/name-server.ts'

@@ -103,7 +103,7 @@ export const errorTable = {
     reasons: {
       silent: {
         cause:
-          'This member reaches too few voters, a member still runs 0.10.0, or fewer members live than `quorum` asks for.',
+          'This member reaches too few voters, a member runs an incompatible release, or fewer members live than `quorum` asks for.',
         next: 'Run `hearsay doctor`, and check the network and [the hosts of the voters](guarantees/partitions.md#when-half-of-the-voters-vanish).',
       },
     },
