@@ -10,11 +10,22 @@ import { writeOutput } from './output.mjs'
 
 const dist = fileURLToPath(new URL('../dist', import.meta.url))
 
+/** These loaders run in the installed package, so this copy reads the pages from `dist/web`. */
+const READ_PAGES = `const EMBEDDED_PAGES = (({ readdirSync, readFileSync }, web) => Object.fromEntries(
+  readdirSync(web).map((name) => [name, readFileSync(web + name, 'utf8')])
+))(process.getBuiltinModule('node:fs'), __dirname + '/../../web/');`
+
 const { output } = await build({
   cwd: dist,
   platform: 'node',
   input: Object.fromEntries(entries.map(([path]) => [path, `./${path}.js`])),
   external: (id) => !id.startsWith('.') && !isAbsolute(id),
+  plugins: [
+    {
+      name: 'read-pages',
+      transform: (code) => code.replace(/^const EMBEDDED_PAGES = \{\n[^]*?^\};$/m, READ_PAGES),
+    },
+  ],
   write: false,
   output: {
     format: 'cjs',

@@ -58,10 +58,7 @@ const scripts = await bundle()
 writeOutput(
   out,
   [
-    ...scripts.map((file) => [
-      file.fileName,
-      file.code ? withEagerImports(withBuiltins(file.code)) : file.source,
-    ]),
+    ...scripts.map(({ fileName, code }) => [fileName, withEagerImports(withBuiltins(code))]),
     ...entries.map(([entry]) => [`${entry}.cjs`, requireScript(entry)]),
     ...types(),
     ['third-party.txt', notices(scripts)],
@@ -72,7 +69,7 @@ writeOutput(
 // npm makes it executable once, when `npx` links it; later builds replace the file.
 chmodSync(join(out, 'agent/main.js'), 0o755)
 
-/** Scripts and their source maps, which hold the sources. */
+/** Scripts that keep the names and lines of the code, so that stack traces need no source maps. */
 async function bundle() {
   const build = await rolldown({
     cwd: root,
@@ -93,8 +90,7 @@ async function bundle() {
   })
   const { output } = await build.generate({
     format: 'esm',
-    sourcemap: true,
-    // Readers have the source maps; without comments Node reads a third less.
+    // Without comments Node reads a third less.
     comments: false,
     // Node decodes and parses texts in ASCII in less time than others.
     minify: {
@@ -178,14 +174,14 @@ function embedFiles() {
     name: 'embed-files',
     transform: {
       filter: { id: /src\/agent\/(version|http\/embedded-pages)\.ts$/ },
-      handler: (_, id) => ({ code: codeByName[basename(id)], map: { mappings: '' } }),
+      handler: (_, id) => codeByName[basename(id)],
     },
   }
 }
 
 /**
  * Takes Node's modules from `process` and does not import them. An import reads all exports of a module,
- * and some of those load others: `node:fs` loads all streams. The lines keep their numbers.
+ * and some of those load others: `node:fs` loads all streams.
  */
 function withBuiltins(code) {
   return code.replaceAll(
@@ -215,8 +211,7 @@ function requireBuiltins() {
           const load = `globalThis.process.getBuiltinModule('${module}')`
           text = text.replace(line, '').replaceAll(user, name === 'process' ? '$&' : load)
         }
-        text = text.replaceAll(/\brequire\((?='node:)/g, 'globalThis.process.getBuiltinModule(')
-        return { code: text, map: null }
+        return text.replaceAll(/\brequire\((?='node:)/g, 'globalThis.process.getBuiltinModule(')
       },
     },
   }

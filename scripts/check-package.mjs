@@ -4,7 +4,7 @@
 //   npm run check:package [-- --quick]
 // With --quick: only the tarball, without speed and toolchains, and with one old compiler.
 
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import './own-state.mjs'
@@ -16,6 +16,8 @@ import { finish, root, run, runModule, step } from './package/steps.mjs'
 import { checkBundle, checkToolchains } from './package/toolchains.mjs'
 import { checkTypes, OLD_COMPILERS } from './package/types.mjs'
 
+const PACKED_BYTES_MAX = 3_000_000
+
 const bin = join(root, 'node_modules', '.bin')
 const work = mkdtempSync(join(tmpdir(), 'hearsay-package-'))
 const isQuick = process.argv.includes('--quick')
@@ -23,6 +25,7 @@ const isQuick = process.argv.includes('--quick')
 try {
   const tarball = step('npm pack', () => pack(root, work))
   if (tarball !== undefined) {
+    step('at most 3 MB', () => checkSize(tarball))
     step('publint', () => void run(join(bin, 'publint'), ['--strict', tarball], root))
     step('attw', () => void run(join(bin, 'attw'), [tarball], root))
     const consumer = join(work, 'tarball')
@@ -77,7 +80,7 @@ function checkInstalled(consumer) {
   }
   step('one instance of each class, whatever is imported', () => checkInstances(consumer))
   step('import beside require', () => checkRequire(consumer))
-  step('stack traces by source map', () => checkStack(consumer))
+  step('stack traces name functions and lines', () => checkStack(consumer))
   step('a bundle in one file', () => checkBundle(work, consumer))
   checkCommands(consumer)
   if (!isQuick)
@@ -115,6 +118,9 @@ function checkCommands(consumer) {
       }
       await node.close()`
     runModule(code, consumer)
+    const required = `const require = (await import('node:module')).createRequire(import.meta.url)
+      ${code.replaceAll('await import(', 'require(')}`
+    runModule(required, consumer, '--no-experimental-require-module')
   })
 }
 
@@ -156,7 +162,14 @@ function checkRequire(consumer) {
 function checkStack(consumer) {
   const code = `const { createNode } = await import('hearsay')
     await createNode({ probeIntervalMs: -1 }).catch((error) => console.log(error.stack))`
-  const stack = runModule(code, consumer, '--enable-source-maps')
-  if (!/src\/\w+\/[\w/-]+\.ts:\d+/.test(stack))
-    throw new Error(`no source file is named:\n${stack}`)
+  const stack = runModule(code, consumer)
+  if (!/at readOptions \(.*dist\/shared\/node\.js:\d+:\d\d?\)/.test(stack))
+    throw new Error(`no function of the source is named, or its line is minified:\n${stack}`)
+}
+
+function checkSize(tarball) {
+  const { size } = statSync(tarball)
+  const text = `${(size / 1e6).toFixed(2)} MB`
+  if (size > PACKED_BYTES_MAX) throw new Error(`${text}; npm pack --dry-run lists the files`)
+  return text
 }

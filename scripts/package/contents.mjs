@@ -18,14 +18,9 @@ export function checkContents(folder, manifest) {
     .filter((entry) => entry.isFile())
     .map((entry) => relative(folder, join(entry.parentPath, entry.name)))
   const stray = files.filter(
-    (file) => !SHIPPED.test(file) || /tsbuildinfo|\.test\.|node_modules/.test(file),
+    (file) => !SHIPPED.test(file) || /tsbuildinfo|\.test\.|\.map$|node_modules/.test(file),
   )
   if (stray.length > 0) throw new Error(`should not be shipped: ${stray.join(', ')}`)
-  for (const file of files.filter((one) => one.endsWith('.map'))) {
-    const { sources, sourcesContent = [] } = JSON.parse(readFileSync(join(folder, file), 'utf8'))
-    const lost = sources.filter((_, at) => typeof sourcesContent[at] !== 'string')
-    if (lost.length > 0) throw new Error(`${file} lacks the text of ${lost.join(', ')}`)
-  }
   for (const file of files.filter((one) => one.endsWith('.d.ts'))) {
     const links = readFileSync(join(folder, file), 'utf8').match(/(?<=\]\()[\w./-]+\.md/g) ?? []
     const dead = links.filter((link) => !existsSync(join(folder, dirname(file), link)))
