@@ -3,11 +3,12 @@
 // `bench/peers/go-memberlist`, so that the two can stand side by side.
 //
 //   npm run bench cluster -- --n 50 --idle 20 --settle 5 --broadcasts 20 --failures 3
-//                            [--port P] [--variant lan|strict|encrypt|nocompress]
+//                            [--port P] [--variant lan|strict|plaintext|nocompress]
 
 import { randomBytes, randomInt } from 'node:crypto'
 import type { NodeOptions } from 'hearsay'
 import { readFlags } from './support/flags.ts'
+import { KEYRING } from './support/key.ts'
 import {
   collectGarbage,
   cpuMs,
@@ -29,10 +30,10 @@ import {
 } from './support/world.ts'
 
 const VARIANTS: Readonly<Record<string, NodeOptions>> = {
-  lan: {},
-  strict: { strict: true },
-  encrypt: { keyring: [Buffer.from('0123456789abcdef0123456789abcdef')] },
-  nocompress: { compression: false },
+  lan: { keyring: KEYRING },
+  strict: { keyring: KEYRING, strict: true },
+  plaintext: { plaintext: true },
+  nocompress: { keyring: KEYRING, compression: false },
 }
 
 const JOINS_AT_ONCE = 16

@@ -2,7 +2,7 @@
 // so that a slow spell of the machine falls on both. Prints a table of medians, and of
 // ratios hearsay / Go: below 1, hearsay took or used less.
 //
-//   npm run bench compare -- --n 10,50 --rounds 3 [--newest] [--variant lan|strict|encrypt]
+//   npm run bench compare -- --n 10,50 --rounds 3 [--newest] [--variant lan|strict|plaintext]
 //                            [--idle S --settle S --broadcasts K --failures K]
 //                            [--node-flags '--max-semi-space-size=8']
 
@@ -14,7 +14,7 @@ import { buildGoPeer } from './support/go-peer.ts'
 import { median, progress } from './support/lines.ts'
 
 const flags = readFlags(
-  `npm run bench compare -- [--n 10,50] [--rounds 3] [--newest] [--variant lan|strict|encrypt]
+  `npm run bench compare -- [--n 10,50] [--rounds 3] [--newest] [--variant lan|strict|plaintext]
          [--idle S] [--settle S] [--broadcasts K] [--failures K] [--node-flags '…']`,
 )
 

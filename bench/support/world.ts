@@ -45,8 +45,7 @@ export class World {
     for (let i = 0; i < count; i += 1) {
       const bind = `127.0.0.1:${port + i}`
       const name = `node-${String(i).padStart(4, '0')}`
-      const plaintext = options.keyring === undefined
-      const node = await createNode({ ...options, plaintext, name, bind, advertise: bind })
+      const node = await createNode({ ...options, name, bind, advertise: bind })
       this.#add({ name, node, known: 1, heard: new Set(), gone: false, last: undefined })
     }
   }

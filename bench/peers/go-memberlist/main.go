@@ -31,7 +31,7 @@ func main() {
 	flag.DurationVar(&conf.settle, "settle", 5*time.Second, "pause before the idle window")
 	flag.IntVar(&conf.broadcasts, "broadcasts", 20, "broadcasts to measure")
 	flag.IntVar(&conf.failures, "failures", 3, "nodes to stop, one after another")
-	flag.StringVar(&conf.variant, "variant", "lan", "lan, encrypt or nocompress")
+	flag.StringVar(&conf.variant, "variant", "lan", "lan, plaintext or nocompress")
 	flag.Parse()
 	rand.Seed(time.Now().UnixNano())
 

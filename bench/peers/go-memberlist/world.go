@@ -143,7 +143,7 @@ func (w *world) add(name string, port int) {
 	c.BindAddr, c.BindPort, c.AdvertiseAddr, c.AdvertisePort = host, port, host, port
 	c.Transport = meter{carrier, &p.count}
 	c.EnableCompression = conf.variant != "nocompress"
-	if conf.variant == "encrypt" {
+	if conf.variant != "plaintext" {
 		c.SecretKey = []byte("0123456789abcdef0123456789abcdef")
 	}
 	p.queue.RetransmitMult = c.RetransmitMult
