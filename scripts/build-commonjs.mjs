@@ -23,7 +23,7 @@ const { output } = await build({
   plugins: [
     {
       name: 'read-pages',
-      transform: (code) => code.replace(/^const EMBEDDED_PAGES = \{\n[^]*?^\};$/m, READ_PAGES),
+      transform: (code) => code.replace(/^const EMBEDDED_PAGES = \{\n.*?^\};$/ms, READ_PAGES),
     },
   ],
   write: false,
