@@ -94,8 +94,10 @@ const NAMES = {
  */
 export function checkNames(call: keyof typeof NAMES, options: unknown): void {
   if (!isObject(options)) return
+  const keys = Object.keys(options)
+  if (keys.length === 0) return
   const known: readonly string[] = NAMES[call]
-  const unknown = Object.keys(options).filter((key) => !known.includes(key))
+  const unknown = keys.filter((key) => !known.includes(key))
   if (unknown.length === 0) return
   const problems = unknown.map((key) => unknownOption(visible(key), known))
   throw configError(`${problems.join('; ')} (the options are ${known.join(', ')})`, problems)

@@ -80,6 +80,8 @@ export class Publisher {
   /** The topic whose messages join the burst. */
   #burstTopic: string | undefined
   #burst: BurstWriter | undefined
+  /** Its row is looked up once, since that reads the clock. */
+  #burstCounts: TopicCounts | undefined
   #isEndPlanned = false
   #hasToldWitness = false
   #unpausedBytes = 0
@@ -95,7 +97,7 @@ export class Publisher {
   readonly endBurst = (): void => {
     const topic = this.#burstTopic
     if (topic === undefined) return
-    this.#burstTopic = undefined
+    this.#burstTopic = this.#burstCounts = undefined
     if (this.#burst?.count)
       this.#sendDirectly(topic, this.#burst.take(topic), this.#parts.clock.now())
   }
@@ -139,16 +141,18 @@ export class Publisher {
       throwIfAborted(options.signal)
       const content = channels.contentOf(opened, value, options)
       const headers = encodeHeaders(options.headers)
-      const nowMs = clock.now()
-      counts = activity.topics.of(opened.name, nowMs)
+      const isOfBurst = opened.name === this.#burstTopic
+      counts = (isOfBurst && this.#burstCounts) || activity.topics.of(opened.name)
       counts.published++
-      if (this.#joinsBurst(opened.name, headers, content)) return this.#resolved(content.length)
+      if (isOfBurst) this.#burstCounts = counts
+      if (isOfBurst && this.#joinsBurst(opened.name, headers, content))
+        return this.#resolved(content.length)
       const encoded = channels.parcelOf(opened.name, headers, content, SEQUENCE_BYTES)
       const isOurs = encoded.body.length === 0 || typeof value === 'string'
       const copy = isOurs ? undefined : new BodyCopy(encoded.body)
       const message = copy === undefined ? encoded : { head: encoded.head, body: copy.bytes }
       if (!gate.isOpen) return this.#sendAfterJoin(opened.name, message, options, counts)
-      this.#send(opened.name, message, nowMs, copy)
+      this.#send(opened.name, message, clock.now(), copy)
       return this.#resolved(sizeOf(message))
     } catch (error) {
       if (counts !== undefined) this.#countError(counts)
@@ -165,7 +169,6 @@ export class Publisher {
     headers: Uint8Array | undefined,
     content: Uint8Array | string,
   ): boolean {
-    if (topic !== this.#burstTopic) return false
     const { channels, limits, sender, selfName } = this.#parts
     this.#burst ??= new BurstWriter()
     const burst = this.#burst
