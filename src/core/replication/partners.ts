@@ -1,13 +1,12 @@
 // Decides which members exchange replicated state, and how long failed ones count.
 
 import type { Millis } from '../contract/io.ts'
-import { announcesHearsay } from '../contract/meta.ts'
 import type { Member } from '../kernel/swim/member.ts'
 import type { StateFacts } from './state-parts.ts'
 
 /** Whether this node takes part: only members that announce hearsay do, until they leave. */
 export function isSharing(parts: StateFacts): boolean {
-  return parts.started && !parts.membership.leaving && announcesHearsay(parts.members.self.meta)
+  return parts.started && !parts.membership.leaving && parts.members.self.hearsay
 }
 
 /** Tests whether a member can receive replicated state now. */
