@@ -15,8 +15,11 @@ import { report, skip } from './report.ts'
 const RATIO_MIN = 0.8
 const COLD_START_MS_MAX = 3000
 const STARTS_A_ROUND = 10
+/** The most keys that one process may write. */
+const KEYS_A_NODE = 10_000
 const PG = fileURLToPath(new URL('../../../bench/state/pg/', import.meta.url))
 
+type Pool = Parameters<typeof postgresStore>[0] & { end(): Promise<void> }
 type State = NonNullable<NodeOptions['state']>
 
 const start = (state: State, label = 'bench', seeds: readonly Node[] = []) =>
@@ -43,11 +46,11 @@ async function compare(rounds: number, measure: (state: State) => Promise<number
 }
 
 /** Each caller awaits its write before it makes the next. */
-async function fill({ state }: Node, keys: number, callers: number): Promise<void> {
+async function fill({ state }: Node, keys: number, callers: number, prefix = 'key'): Promise<void> {
   const map = state.map('values')
   let next = 0
   const call = async () => {
-    while (next < keys) await map.set(`key-${next++}`, { count: next })
+    while (next < keys) await map.set(`${prefix}-${next++}`, { count: next })
   }
   await Promise.all(Array.from({ length: callers }, call))
 }
@@ -56,7 +59,7 @@ export async function measureFolderWrites(rounds: number, keys: number): Promise
   for (const members of [1, 3])
     for (const callers of [1, 100]) {
       progress(`writes of ${callers} callers among ${members} members`)
-      const writes = Math.ceil(keys / (callers === 1 ? 50 : 5))
+      const writes = Math.min(KEYS_A_NODE, Math.ceil(keys / (callers === 1 ? 50 : 5)))
       const { without, withFolder } = await compare(rounds, async (state) => {
         const first = await start(state)
         const nodes = [first]
@@ -89,6 +92,15 @@ export async function measureFolderStart(rounds: number): Promise<void> {
   report('start_with_default_folder', { ms: round(withFolder, 2), without_ms: round(without, 2) })
 }
 
+async function fillStore(pool: Pool, label: string, keys: number): Promise<void> {
+  const open = () => start({ store: postgresStore(pool) }, label)
+  const nodes = await Promise.all(Array.from({ length: Math.ceil(keys / KEYS_A_NODE) }, open))
+  for (const [at, node] of nodes.entries())
+    await fill(node, Math.min(KEYS_A_NODE, keys - at * KEYS_A_NODE), KEYS_A_NODE, `key-${at}`)
+  await Promise.all(nodes.map((node) => node.leave()))
+  await pool.end()
+}
+
 /** Uses the database that the variables of `psql` name, and deletes its rows there afterwards. */
 export async function measureColdStart(rounds: number, keys: number): Promise<void> {
   const name = 'cold_start_from_postgres'
@@ -98,12 +110,12 @@ export async function measureColdStart(rounds: number, keys: number): Promise<vo
   const { Pool } = requireIn(PG, 'pg')
   const label = `bench ${randomUUID()}`
   const times: number[] = []
-  for (let at = 0; at <= rounds; at++) {
+  await fillStore(new Pool(), label, keys)
+  for (let at = 1; at <= rounds; at++) {
     const pool = new Pool()
     const fromMs = performance.now()
     const node = await start({ store: postgresStore(pool) }, label)
-    if (at === 0) await fill(node, keys, 1000)
-    else times.push(performance.now() - fromMs)
+    times.push(performance.now() - fromMs)
     const found = node.state.map('values').keys().length
     await node.leave()
     if (at === rounds) await pool.query('DELETE FROM hearsay_state WHERE label = $1', [label])
