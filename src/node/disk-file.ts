@@ -3,7 +3,7 @@
 // So there is a complete file of that name at every moment. After a failure the end of the file is
 // unknown, so the next job must replace it.
 
-import { fdatasync, fsync } from 'node:fs'
+import { type BigIntStats, fdatasync, fsync } from 'node:fs'
 import { type FileHandle, open, rename, rm, stat } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import type { DiskJob } from '../core/index.ts'
@@ -21,8 +21,8 @@ export class DiskFile implements Disk {
   readonly #path: string
   readonly #onClose: () => Promise<void>
   #file: FileHandle | undefined
-  /** Some versions of Node.js on Windows report one device for a path, and another for the open file. */
-  #deviceOfPath: bigint | undefined
+  /** Asked by its path, since some versions of Node.js on Windows report another device for an open file. */
+  #opened: BigIntStats | undefined
 
   /** The first job must be `replace`, since an append needs a file. */
   constructor(path: string, onClose: () => Promise<void>) {
@@ -42,16 +42,15 @@ export class DiskFile implements Disk {
 
   async #append({ bytes, sync }: Extract<DiskJob, { kind: 'append' }>): Promise<void> {
     if (this.#file === undefined) throw new Error('the file is not open')
-    await this.#expectInPlace(this.#file)
-    // This writes everything, in as many pieces as the system takes.
-    if (bytes.length > 0) await this.#file.appendFile(bytes)
+    // Both go at once, since a caller may wait. `appendFile` writes everything, in as many pieces as the system takes.
+    await Promise.all([this.#expectInPlace(), bytes.length > 0 && this.#file.appendFile(bytes)])
     if (sync) await flush(this.#file, 'datasync')
   }
 
   /** Throws if the file was deleted or moved: appended data would be lost after a restart. */
-  async #expectInPlace(file: FileHandle): Promise<void> {
-    const [ours, there] = await Promise.all([file.stat(EXACT), stat(this.#path, EXACT)])
-    if (ours.ino === there.ino && [ours.dev, this.#deviceOfPath].includes(there.dev)) return
+  async #expectInPlace(): Promise<void> {
+    const { dev, ino } = await stat(this.#path, EXACT)
+    if (ino === this.#opened?.ino && dev === this.#opened.dev) return
     throw new Error(`${this.#path} was moved or replaced while it was in use`)
   }
 
@@ -68,7 +67,7 @@ export class DiskFile implements Disk {
       throw error
     }
     this.#file = await open(this.#path, 'a', ONLY_OURS)
-    this.#deviceOfPath = (await stat(this.#path, EXACT)).dev
+    this.#opened = await stat(this.#path, EXACT)
     await syncFolder(dirname(this.#path))
   }
 

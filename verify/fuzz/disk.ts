@@ -1,9 +1,10 @@
 // Damaged state files for the fuzzer: a damaged file, or damaged records with correct checksums, so
 // that the damage reaches their content. It also checks the data that is read from them.
 
+import { ByteWriter } from '../../src/core/base/bytes.ts'
+import { writeFrame } from '../../src/core/disk/frames.ts'
 import {
   type DiskOwner,
-  encodeFrame,
   encodeRecord,
   type KeptRecord,
   type Random,
@@ -59,10 +60,16 @@ export function bentFile(bytes: Uint8Array, random: Random, mutate: Mutate): Uin
   const records = RECORDS.filter(() => random.chance(0.7)).map((record) => {
     if (random.chance(0.5)) return record
     const payload = mutate(record.subarray(FRAME_HEAD_BYTES))
-    return encodeFrame({ type: record[FRAME_HEAD_BYTES - 1] ?? 0, payload })
+    return frameOf(record[FRAME_HEAD_BYTES - 1] ?? 0, payload)
   })
-  const strange = encodeFrame({ type: random.below(15), payload: bytes.subarray(0, 300) })
+  const strange = frameOf(random.below(15), bytes.subarray(0, 300))
   return joined([HEAD, ...records, strange])
+}
+
+function frameOf(type: number, payload: Uint8Array): Uint8Array {
+  const writer = new ByteWriter()
+  writeFrame(writer, type, () => writer.raw(payload))
+  return writer.take()
 }
 
 /** The first broken rule for this file; undefined if there is none, or if the file is rejected. */

@@ -121,7 +121,12 @@ export class ByteWriter {
     return this.#bytes.slice(0, this.#length)
   }
 
-  /** The same as a `keptCopy`. */
+  /** What was written from there on, without a copy. Valid until the next write. */
+  view(from = 0): Uint8Array {
+    return this.#bytes.subarray(from, this.#length)
+  }
+
+  /** What was written, as a `keptCopy`. */
   keep(): Uint8Array {
     return keptCopy(this.#bytes, 0, this.#length)
   }

@@ -1,7 +1,7 @@
 // The frame of each record in a state file: the length of the payload (32 bits), a CRC-32C of type
 // and payload (32 bits), the type (one byte), the payload. records.ts encodes the payloads.
 
-import { ByteReader } from '../base/bytes.ts'
+import { ByteReader, type ByteWriter } from '../base/bytes.ts'
 import { crc32c } from '../wire/crc32.ts'
 
 /** Length, checksum and type. */
@@ -14,14 +14,15 @@ export interface Frame {
   readonly payload: Uint8Array
 }
 
-/** Encodes one frame; several may follow each other. `type` is 1 … 255. */
-export function encodeFrame({ type, payload }: Frame): Uint8Array {
-  const bytes = new Uint8Array(FRAME_HEAD_BYTES + payload.length)
-  bytes[8] = type
-  bytes.set(payload, FRAME_HEAD_BYTES)
-  writeU32(bytes, 0, payload.length)
+/** Appends one frame, whose payload the function writes. `type` is 1 … 255. */
+export function writeFrame(writer: ByteWriter, type: number, writePayload: () => void): void {
+  const from = writer.length
+  writer.u64(0)
+  writer.u8(type)
+  writePayload()
+  const bytes = writer.view(from)
+  writeU32(bytes, 0, bytes.length - FRAME_HEAD_BYTES)
   writeU32(bytes, 4, crc32c(bytes, 8))
-  return bytes
 }
 
 function writeU32(bytes: Uint8Array, at: number, value: number): void {

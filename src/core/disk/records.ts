@@ -32,7 +32,7 @@ import type { Actor } from '../state/lattices/index.ts'
 import { LABEL_BYTES_MAX, NAME_BYTES_MAX } from '../wire/limits.ts'
 import { KEY_BYTES_MAX } from '../wire/state-limits.ts'
 import { readEntry, type StateEntry, writeEntry } from '../wire/state-parts.ts'
-import { encodeFrame, type Frame, PAYLOAD_BYTES_MAX } from './frames.ts'
+import { type Frame, PAYLOAD_BYTES_MAX, writeFrame } from './frames.ts'
 
 /** The version of the format. It rises when earlier releases cannot read the file any more. */
 export const DISK_FORMAT = 3
@@ -144,8 +144,12 @@ const TYPES = {
 /** Encodes a record with its frame. */
 export function encodeRecord(record: DiskRecord): Uint8Array {
   const writer = borrowWriter()
-  writePayload(writer, record)
-  return encodeFrame({ type: TYPES[record.record], payload: writer.take() })
+  writeRecord(writer, record)
+  return writer.take()
+}
+
+export function writeRecord(writer: ByteWriter, record: DiskRecord): void {
+  writeFrame(writer, TYPES[record.record], () => writePayload(writer, record))
 }
 
 function writePayload(writer: ByteWriter, record: DiskRecord): void {

@@ -1,6 +1,6 @@
 // Writes the snapshot with which each state file begins. The head gives its size, so a file that ends within it is known to be cut.
 
-import { concatAll } from '../base/bytes.ts'
+import { ByteWriter, concat } from '../base/bytes.ts'
 import {
   DISK_FORMAT,
   type DiskOwner,
@@ -9,6 +9,7 @@ import {
   type KeptCopy,
   type KeptRecord,
   type RowRecord,
+  writeRecord,
 } from './records.ts'
 
 type Head = DiskOwner & Pick<HeadRecord, 'generation' | 'ceilingMs'>
@@ -17,11 +18,11 @@ export function encodeSnapshot(
   head: Head,
   lists: readonly Iterable<KeptRecord | RowRecord>[],
 ): Uint8Array {
-  const parts: Uint8Array[] = []
-  for (const list of lists) for (const record of list) parts.push(encodeRecord(record))
-  const snapshotBytes = parts.reduce((sum, { length }) => sum + length, 0)
-  parts.unshift(encodeRecord({ record: 'head', format: DISK_FORMAT, ...head, snapshotBytes }))
-  return concatAll(parts)
+  const body = new ByteWriter()
+  for (const list of lists) for (const record of list) writeRecord(body, record)
+  const snapshotBytes = body.length
+  const first = encodeRecord({ record: 'head', format: DISK_FORMAT, ...head, snapshotBytes })
+  return concat(first, body.view())
 }
 
 /** A file that a process of any name can take over: it has no own keys, and no numbers of a member. */

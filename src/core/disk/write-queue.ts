@@ -9,8 +9,8 @@
 
 import { assert } from '../base/assert.ts'
 import { backOffMs } from '../base/back-off.ts'
-import { concatAll, EMPTY } from '../base/bytes.ts'
-import { encodeRecord, type KeptRecord, type RowRecord } from './records.ts'
+import { ByteWriter } from '../base/bytes.ts'
+import { type KeptRecord, type RowRecord, writeRecord } from './records.ts'
 
 /**
  * How safely state is stored. `none`: only generations and limits for stamps are stored. `async`: everything is stored,
@@ -54,8 +54,7 @@ export class WriteQueue {
   readonly #contents: Book
   readonly #groupMs: number
   readonly #retryMsMax: number
-  #waiting: Uint8Array[] = []
-  #waitingBytes = 0
+  #waiting = new ByteWriter()
   #dueMs = Number.POSITIVE_INFINITY
   #mustSync = false
   #mustReplace: boolean
@@ -141,12 +140,10 @@ export class WriteQueue {
   #write(record: KeptRecord | RowRecord, dueMs: number): void {
     // After a failure the whole file is written, and it has this record already.
     if (this.#isFailing && this.#inFlight === undefined) return
-    const bytes = this.#mustReplace ? EMPTY : encodeRecord(record)
-    this.#waitingBytes += bytes.length
+    if (!this.#mustReplace) writeRecord(this.#waiting, record)
     // Records must not pile up behind a slow disk. A new file has them all.
-    this.#mustReplace ||= this.#waitingBytes > this.#logBytesMax
-    if (!this.#mustReplace) this.#waiting.push(bytes)
-    const isFull = this.#waitingBytes >= GROUP_BYTES
+    this.#mustReplace ||= this.#waiting.length > this.#logBytesMax
+    const isFull = this.#waiting.length >= GROUP_BYTES
     this.#dueMs = Math.min(this.#dueMs, isFull ? Number.NEGATIVE_INFINITY : dueMs)
   }
 
@@ -156,8 +153,7 @@ export class WriteQueue {
     const job: DiskJob = this.replacesNext
       ? { kind: 'replace', bytes: this.#contents.file(wallMs) }
       : this.#appending(nowMs)
-    this.#waiting = []
-    this.#waitingBytes = 0
+    this.#waiting = new ByteWriter()
     this.#mustSync = false
     this.#mustReplace = false
     this.#dueMs = Number.POSITIVE_INFINITY
@@ -168,7 +164,7 @@ export class WriteQueue {
   }
 
   get #hasGrown(): boolean {
-    return this.#logBytes + this.#waitingBytes > this.#logBytesMax
+    return this.#logBytes + this.#waiting.length > this.#logBytesMax
   }
 
   get #logBytesMax(): number {
@@ -178,7 +174,7 @@ export class WriteQueue {
   #appending(nowMs: number): DiskJob {
     const isLate = nowMs >= this.#syncDueMs
     const sync = this.#durability === 'fsync' || this.#mustSync || isLate
-    return { kind: 'append', bytes: concatAll(this.#waiting), sync }
+    return { kind: 'append', bytes: this.#waiting.view(), sync }
   }
 
   /** Reports the end of the job that was taken. One may also fail before that. */
@@ -202,8 +198,7 @@ export class WriteQueue {
   #fail(nowMs: number): void {
     this.#inFlight = undefined
     this.#isFailing = true
-    this.#waiting = []
-    this.#waitingBytes = 0
+    this.#waiting = new ByteWriter()
     this.#syncDueMs = Number.POSITIVE_INFINITY
     this.#dueMs = nowMs + Math.min(backOffMs(this.#retries++), this.#retryMsMax)
   }

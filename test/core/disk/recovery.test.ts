@@ -2,9 +2,9 @@
 // either the first records that were written, or a refusal.
 
 import { describe, expect, test } from 'vitest'
-import { concat } from '../../../src/core/base/bytes.ts'
+import { ByteWriter, concat } from '../../../src/core/base/bytes.ts'
 import { FileContents } from '../../../src/core/disk/contents.ts'
-import { encodeFrame, FRAME_HEAD_BYTES } from '../../../src/core/disk/frames.ts'
+import { FRAME_HEAD_BYTES, writeFrame } from '../../../src/core/disk/frames.ts'
 import { type DiskRecord, encodeRecord, type KeptRecord } from '../../../src/core/disk/records.ts'
 import { recover } from '../../../src/core/disk/recovery.ts'
 import { crc32c } from '../../../src/core/wire/crc32.ts'
@@ -152,7 +152,9 @@ describe('a damaged file', () => {
   test('ends at a record of an unknown type or form', () => {
     for (const payload of [EMPTY, bytes('junk!'), new Uint8Array(70_000)]) {
       for (const type of [0, 2, 3, 8, 255]) {
-        const found = recover(concat(FILE, encodeFrame({ type, payload })), US)
+        const frame = new ByteWriter()
+        writeFrame(frame, type, () => frame.raw(payload))
+        const found = recover(concat(FILE, frame.take()), US)
         expect(found).toMatchObject({ kind: 'sound', records: 10 })
       }
     }
