@@ -20,6 +20,9 @@ export const programs = {
     messages: { does: 'messages, writes and locks beside Redis and NATS; needs their servers' },
     micro: { does: 'the cost of one packet', node: GC },
     presence: { does: 'a join among 5,000 and 50,000 present users', node: GC },
+    price: {
+      does: 'awaited calls and the start beside Redis and an earlier release; needs its server',
+    },
     rounds: { does: 'the rounds engine, from a thousand to ten million nodes', node: GC },
     scale: {
       does: 'a thousand members in virtual time: join, a quiet minute, a crash',

@@ -58,9 +58,9 @@ export interface Server extends Started {
   readonly address: string
 }
 
-export async function startServer(broker: Broker): Promise<Server> {
+export async function startServer(broker: Broker, more: readonly string[] = []): Promise<Server> {
   const port = await freePort()
-  const options = [...SERVER_OPTIONS[broker], '--port', String(port)]
+  const options = [...SERVER_OPTIONS[broker], ...more, '--port', String(port)]
   const child = watch(spawn(`${broker}-server`, options, { stdio: 'ignore' }))
   while (!(await isListening(port))) await sleep(20)
   return { child, address: `127.0.0.1:${port}` }
@@ -76,7 +76,7 @@ function isListening(port: number): Promise<boolean> {
     .finally(() => socket.destroy())
 }
 
-async function freePort(): Promise<number> {
+export async function freePort(): Promise<number> {
   const server = net.createServer().listen(0, '127.0.0.1')
   await once(server, 'listening')
   const { port } = server.address() as net.AddressInfo
