@@ -10,6 +10,7 @@ import { createNode } from 'hearsay'
 import { expressStore } from 'hearsay/limits'
 import { holdApplicationHeap } from './support/application-heap.ts'
 import { readFlags } from './support/flags.ts'
+import { KEYRING } from './support/key.ts'
 import { median } from './support/lines.ts'
 
 readFlags('npm run bench limits')
@@ -27,7 +28,12 @@ interface Load {
 
 /** Microseconds for one hit. */
 async function costOf({ members, clients, turnover }: Load): Promise<number> {
-  const node = await createNode({ name: 'n0', bind: '127.0.0.1:0', plaintext: true, logger: false })
+  const node = await createNode({
+    name: 'n0',
+    bind: '127.0.0.1:0',
+    keyring: KEYRING,
+    logger: false,
+  })
   const store = expressStore(node, 'api')
   const others = fork(new URL('limits/worker.js', import.meta.url), [node.address, `${members}`])
   await once(others, 'message')

@@ -8,6 +8,7 @@ import { createNode, type Node } from 'hearsay'
 import { simCluster } from 'hearsay/testing'
 import { ROWS, type Row } from './memory-rows.ts'
 import { readFlags } from './support/flags.ts'
+import { KEYRING } from './support/key.ts'
 
 const flags = readFlags('npm run bench memory -- [--only A,B]')
 const SAMPLE = 20_000
@@ -53,7 +54,7 @@ async function tunnelBytes(): Promise<number> {
         await createNode({
           name: `n${nodes.length}`,
           bind: '127.0.0.1:0',
-          plaintext: true,
+          keyring: KEYRING,
           logger: false,
           join,
           tcpOnly,

@@ -5,6 +5,7 @@ import { EventEmitter, once } from 'node:events'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { createNode, type Tracked } from 'hearsay'
 import { holdApplicationHeap } from './support/application-heap.ts'
+import { KEYRING } from './support/key.ts'
 
 /** Adds or removes `change` users, and waits until the room has `size`. */
 export interface Step {
@@ -20,7 +21,7 @@ const join = process.argv.slice(2)
 const node = await createNode({
   name: `n${join.length}`,
   bind: '127.0.0.1:0',
-  plaintext: true,
+  keyring: KEYRING,
   join,
 })
 const room = node.presence('lobby')

@@ -1,11 +1,12 @@
 // What each call costs its source, the busiest member and the whole cluster, and how long it takes.
-// Whole nodes run in virtual time. Prints the table of docs/performance.md, with the medians of several seeds.
+// Whole nodes run in virtual time. Prints a Markdown table, with the medians of several seeds.
 
 import { randomBytes } from 'node:crypto'
 import type { Node } from 'hearsay'
 import { type SimCluster, simCluster } from 'hearsay/testing'
 import { type Call, calls } from './spread/calls.ts'
 import { readFlags } from './support/flags.ts'
+import { KEYRING } from './support/key.ts'
 import { progress } from './support/lines.ts'
 import { medianOf } from './support/median-of.ts'
 
@@ -41,7 +42,11 @@ for (const members of only > 0 ? [only] : SIZES) {
 
 async function measureAll(members: number, seed: number): Promise<Row[]> {
   progress(`${members} members, seed ${seed}`)
-  const cluster = await simCluster({ nodes: members, seed, options: { logger: false } })
+  const cluster = await simCluster({
+    nodes: members,
+    seed,
+    options: { keyring: KEYRING, logger: false },
+  })
   await cluster.run(CALM_MS)
   const rows: Row[] = []
   for (const call of calls) rows.push(...(await measure(cluster, call)))

@@ -8,6 +8,7 @@ import * as v from 'valibot'
 import { z } from 'zod'
 import { holdApplicationHeap } from './support/application-heap.ts'
 import { readFlags } from './support/flags.ts'
+import { KEYRING } from './support/key.ts'
 import { median } from './support/lines.ts'
 
 readFlags('npm run bench typed')
@@ -55,13 +56,13 @@ const WAYS = [
 const publisher = await createNode({
   name: 'a',
   bind: '127.0.0.1:0',
-  plaintext: true,
+  keyring: KEYRING,
   logger: false,
 })
 const subscriber = await createNode({
   name: 'b',
   bind: '127.0.0.1:0',
-  plaintext: true,
+  keyring: KEYRING,
   logger: false,
 })
 await publisher.join(subscriber.address)

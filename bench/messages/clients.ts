@@ -4,6 +4,7 @@ import { createRequire } from 'node:module'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { RateLimiterAbstract } from 'rate-limiter-flexible'
 import { requireIn } from '../support/earlier.ts'
+import { KEYRING } from '../support/key.ts'
 import type { Broker } from '../support/processes.ts'
 
 export type System = Broker | 'hearsay' | 'earlier'
@@ -82,7 +83,7 @@ async function hearsay(
     name: `p${index}`,
     bind: '127.0.0.1:0',
     logger: false,
-    keyring: [new Uint8Array(32).fill(7)],
+    keyring: KEYRING,
     ...(address !== undefined && { join: address }),
   })
   if (address !== undefined) await node.ready({ atLeast: members })

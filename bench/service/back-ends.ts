@@ -2,6 +2,7 @@
 // part of its time to start.
 
 import { randomUUID } from 'node:crypto'
+import { KEYRING } from '../support/key.ts'
 
 export interface BackEnd {
   /** The address that further processes join. */
@@ -41,7 +42,7 @@ async function hearsay(
     name: `web-${index}`,
     bind: '127.0.0.1:0',
     logger: false,
-    keyring: [new Uint8Array(32).fill(7)],
+    keyring: KEYRING,
     ...(address !== undefined && { join: address }),
   })
   const limiter = flexibleLimiter(node, { ...LIMIT, ...limit })

@@ -4,6 +4,7 @@
 import { spawnSync } from 'node:child_process'
 import { createNode, type Node } from 'hearsay'
 import { buildGoPeer } from '../support/go-peer.ts'
+import { KEYRING } from '../support/key.ts'
 import { cpuMs, median, progress, round, sleep } from '../support/lines.ts'
 import { report, skip } from './report.ts'
 
@@ -21,8 +22,8 @@ export async function measureCatchingUp(rounds: number): Promise<void> {
   const costs: number[] = []
   for (let at = 0; at < Math.min(3, rounds); at += 1) {
     progress(`catching up: round ${at + 1}`)
-    const a = await createNode({ name: 'a', bind: '127.0.0.1:0', plaintext: true })
-    const b = await createNode({ name: 'b', bind: '127.0.0.1:0', plaintext: true, join: a.bound })
+    const a = await createNode({ name: 'a', bind: '127.0.0.1:0', keyring: KEYRING })
+    const b = await createNode({ name: 'b', bind: '127.0.0.1:0', keyring: KEYRING, join: a.bound })
     await b.ready()
     await Promise.all([a, b].map(fill))
     await until(() => hasAll(a) && hasAll(b))
@@ -32,7 +33,7 @@ export async function measureCatchingUp(rounds: number): Promise<void> {
     const late = await createNode({
       name: 'late',
       bind: '127.0.0.1:0',
-      plaintext: true,
+      keyring: KEYRING,
       join: a.bound,
     })
     await until(() => hasAll(late))
@@ -92,7 +93,7 @@ async function startAll(): Promise<readonly Node[]> {
   const nodes: Node[] = []
   for (let i = 0; i < NODES; i += 1) {
     const join = nodes.slice(0, 1).map(({ bound }) => bound)
-    nodes.push(await createNode({ name: `node-${i}`, bind: '127.0.0.1:0', plaintext: true, join }))
+    nodes.push(await createNode({ name: `node-${i}`, bind: '127.0.0.1:0', keyring: KEYRING, join }))
   }
   await until(() => nodes.every((node) => node.members().length === NODES))
   await sleep(2000)

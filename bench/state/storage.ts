@@ -9,6 +9,7 @@ import { fileURLToPath } from 'node:url'
 import { createNode, type Node, type NodeOptions } from 'hearsay'
 import { postgresStore } from 'hearsay/postgres'
 import { requireIn } from '../support/earlier.ts'
+import { KEYRING } from '../support/key.ts'
 import { median, progress, round } from '../support/lines.ts'
 import { report, skip } from './report.ts'
 
@@ -27,7 +28,7 @@ const start = (state: State, label = 'bench', seeds: readonly Node[] = []) =>
     label,
     state,
     bind: '127.0.0.1:0',
-    plaintext: true,
+    keyring: KEYRING,
     join: seeds.map(({ bound }) => bound),
   })
 

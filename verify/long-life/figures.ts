@@ -19,7 +19,7 @@ const SLACK: Readonly<Record<string, number>> = {
   file_bytes: 5000,
 }
 const OTHER_SLACK = 4
-/** The costs of a former member in docs/performance.md: a packed feed, and its rows in shared values. */
+/** The costs of a former member in docs/internals/memory.md: a packed feed, and its rows in shared values. */
 const COST: Readonly<Record<string, number>> = {
   state_packed_feeds: 1.2,
   state_bytes: 60,
