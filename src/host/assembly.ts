@@ -191,6 +191,7 @@ function addSharing(parts: ReturnType<typeof addMessaging>) {
     stored: () => storage.settled(),
     joined: (waiting) => readiness.wait({ isJoinEnough: true, ...waiting }, 'joining the cluster'),
     ready: (waiting) => readiness.wait(waiting, 'joining the cluster'),
+    isReady: () => readiness.isReady,
     mayBeSought: () => joining.mayBeSought,
     isUnusedPort: (address) => joining.isUnusedPort(address),
     allowsSplit: parts.splitBrain === 'allow',

@@ -34,6 +34,7 @@ export class Runtime {
   start(): void {
     const parts = this.#parts
     const { commands, driver, faults, gate, links, storage, runId, signal, tunnels } = parts
+    Deadlines.of(parts.clock).isKept = true
     driver.start({
       transport: tunnels,
       backlog: tunnels.backlog,

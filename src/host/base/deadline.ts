@@ -49,6 +49,8 @@ export class Deadlines {
   readonly #clock: Clock
   readonly #alarm: Deadline
   readonly #heap = new TimerHeap<Expiring>()
+  /** Set while a node runs on this clock. The alarm then outlasts its waits, and calls in a row share one timer. */
+  isKept = false
 
   private constructor(clock: Clock) {
     this.#clock = clock
@@ -63,7 +65,11 @@ export class Deadlines {
   /** For a node that has ended. A weak map does not shrink when the garbage collector removes its keys. */
   static release(clock: Clock): void {
     const deadlines = deadlinesByClock.get(clock)
-    if (deadlines !== undefined && deadlines.#heap.size === 0) deadlinesByClock.delete(clock)
+    if (deadlines === undefined) return
+    deadlines.isKept = false
+    if (deadlines.#heap.size > 0) return
+    deadlines.#alarm.clear()
+    deadlinesByClock.delete(clock)
   }
 
   add(entry: Expiring): void {
@@ -73,7 +79,7 @@ export class Deadlines {
 
   remove(entry: Expiring): void {
     // Without waits, no alarm keeps the process from ending.
-    if (this.#heap.remove(entry) && this.#heap.size === 0) this.#alarm.clear()
+    if (this.#heap.remove(entry) && this.#heap.size === 0 && !this.isKept) this.#alarm.clear()
   }
 
   #ring(nowMs: Millis): void {

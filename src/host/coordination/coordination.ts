@@ -53,6 +53,7 @@ export interface CoordinationParts
   readonly hub: Hub
   /** Resolves before `ready`: rows move while the shared values arrive. */
   readonly joined: TableHost['ready']
+  readonly isReady: () => boolean
   readonly limits: NodeLimits
   readonly links: Links
   readonly machine: Reads
@@ -105,6 +106,7 @@ export class Coordination implements Part {
       ready: parts.joined,
       request,
       onRequest,
+      beginRequest: messenger.requests.begin,
       tell: messenger.requests.tell,
       processId: processIdOf(parts.runId, clock.seed()),
       roster: new Roster({ clock, machine, selfName, announce }),

@@ -20,6 +20,7 @@ import { readOptionalTerm } from './council/messages.ts'
 import { isQuorum } from './council/term.ts'
 import { PAUSE_MS_MAX, PAUSE_MS_MIN } from './hand-over/times.ts'
 import { type Call, keyOf } from './leases/caller/call.ts'
+import { CallWait } from './leases/caller/call-wait.ts'
 import type { Leases } from './leases/caller/leases.ts'
 import { UNANSWERED, withReason } from './leases/caller/misses.ts'
 import { KEY_LENGTH_MAX, readClaim, writeClaim } from './leases/protocol/claim-messages.ts'
@@ -85,7 +86,9 @@ export class Holders {
     const { clock, selfName } = this.#leases.host
     const { signal, timeoutMs = JOIN_MS } = options
     const call: Call = { kind: 'lock', name, key: keyOf('lock', name), signal, timeoutMs }
-    const rest = await this.#leases.joined(call)
+    const joining = new CallWait(this.#leases, call)
+    await this.#leases.awaitJoin(joining)
+    const { rest } = joining
     if (this.#holds(name)) return selfName
     const halfMs = (rest().timeoutMs ?? timeoutMs) / 2
     const untilMs = Math.min(this.#busyMsOf(name) + UNDECIDED_MS, clock.now() + halfMs)

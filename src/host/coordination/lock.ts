@@ -7,6 +7,7 @@
 import { HearsayError, type Millis } from '../../core/index.ts'
 import type { LockOptions, NodeOnce } from '../api/once-api.ts'
 import { checkFunction } from '../base/arguments.ts'
+import { RESOLVED } from '../base/async/waiting.ts'
 import { COST_BYTES } from '../base/budget.ts'
 import { warnEachMinute } from '../base/warning-limit.ts'
 import type { LockReads, LockState } from '../reports/activity/locks.ts'
@@ -144,7 +145,7 @@ export class Locks implements LockReads {
   #release(name: string, lease: Lease): Promise<void> {
     this.#forget(name, lease)
     lease.release()
-    return Promise.resolve()
+    return RESOLVED
   }
 
   /** After a lost lease, the next section of this process may have begun. */
@@ -182,7 +183,8 @@ export class Locks implements LockReads {
     queue.calls.add(queued)
     const dequeue = this.#countQueued(queue)
     try {
-      await leases.awaitJoin(wait)
+      const joining = leases.awaitJoin(wait)
+      if (joining !== undefined) await joining
       if (firstOf(queue) !== queued) {
         await awaitFirst(wait, queued)
         wait.hasBacklog = this.#timedOut.get(call.name, leases.host.clock.now()) !== undefined

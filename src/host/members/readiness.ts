@@ -74,6 +74,12 @@ export class Readiness implements Part {
     return this.caughtUpMs < Number.POSITIVE_INFINITY
   }
 
+  /** Whether a wait without `atLeast` would end without any further news. */
+  get isReady(): boolean {
+    const hasJoined = this.#closed === undefined && (this.#settled || this.#parts.alive() > 1)
+    return hasJoined && this.hasValues && this.obstacleText === undefined
+  }
+
   /** `lateText` says why the values have not arrived, once the search for them has begun. */
   expectValues(lateText: () => string | undefined): void {
     this.#valuesText = lateText

@@ -83,10 +83,15 @@ test('calls with wait and a ttlMs of 1 run one after the other', async () => {
   await using cluster = await settled({ nodes: 4 })
   const runs: Run[] = []
   const calls = cluster.nodes.map(({ once, name }) =>
-    once('k', recordedJob(cluster, runs, name, 50), { wait: true, ttlMs: 1 }),
+    once('k', recordedJob(cluster, runs, name, 50), { wait: true, ttlMs: 1 }).then(
+      ({ by }) => cluster.nowMs - (runs.find((run) => run.name === by)?.untilMs ?? 0),
+    ),
   )
-  await cluster.complete(Promise.all(calls), { withinMs: 500 })
-  expect(runs).toHaveLength(4)
+  // A call that reads the key during its millisecond shares that run.
+  const afterRunMs = await cluster.complete(Promise.all(calls), { withinMs: 500 })
+  expect(Math.max(...afterRunMs)).toBeLessThan(20)
+  expect(runs.length).toBeGreaterThanOrEqual(3)
+  expect(runs.filter((run, at) => run.fromMs < (runs[at - 1]?.untilMs ?? 0))).toEqual([])
 })
 
 test('jobs without their majority reject, and appear in the log and in doctor until it is back', async () => {

@@ -202,6 +202,11 @@ export function isTimeout(error: unknown): boolean {
   return codeOf(error) === 'HEARSAY_TIMEOUT'
 }
 
+export const RESOLVED = Promise.resolve()
+
+/** Runs after the present code. It makes one promise, where `Promise.resolve().then` makes two. */
+export const inMicrotask = (run: () => void): void => void RESOLVED.then(run)
+
 /** Resolves in the next iteration of the event loop, after packets have been read and written. */
 export function nextIteration(clock: Clock): Promise<void> {
   return new Promise((resolve) => clock.soon(resolve))

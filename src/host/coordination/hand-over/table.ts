@@ -5,6 +5,7 @@ import type { Logger } from '../../api/node-api.ts'
 import type { Waiting } from '../../api/waiting-api.ts'
 import type { CallLimits } from '../../base/call-table.ts'
 import type { Clock } from '../../base/clock.ts'
+import type { Requests } from '../../messaging/requests/requests.ts'
 import type { Paths } from '../../network/links/paths.ts'
 import type { Placed } from './placement.ts'
 import type { Roster } from './roster.ts'
@@ -50,6 +51,7 @@ export interface TableHost extends Pick<NodeMessages, 'request' | 'onRequest'> {
     | 'faultOf'
     | 'isDoubted'
     | 'unlessDoubted'
+    | 'settleUnlessDoubted'
     | 'isLate'
     | 'lateAfterMs'
     | 'patienceMs'
@@ -60,6 +62,7 @@ export interface TableHost extends Pick<NodeMessages, 'request' | 'onRequest'> {
   /** Identifies this run of the process. */
   readonly processId: string
   readonly roster: Roster
+  readonly beginRequest: Requests['begin']
   /** Sends a request that wants no answer. */
   readonly tell: (to: string, name: string, text: string) => void
   /** Resolves once this node has joined, or is alone by design. */

@@ -327,7 +327,7 @@ export class Shard {
     if (inTurn && !hasLine)
       this.#lineByKey = (this.#lineByKey ?? new Map()).set(call.keyId, new Set())
     tenure.runs++
-    void (call.begin(tenure.ownership) ?? Promise.resolve()).then(() => {
+    call.begin(tenure.ownership, () => {
       tenure.runs--
       if (inTurn) this.#nextTurn(call.keyId)
       if (tenure.runs > 0) return

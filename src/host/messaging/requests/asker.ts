@@ -8,7 +8,7 @@
 import { HearsayError } from '../../../core/index.ts'
 import type { RequestTarget } from '../../api/messages-api.ts'
 import type { Waiting } from '../../api/waiting-api.ts'
-import { IGNORED } from '../../base/async/waiting.ts'
+import { IGNORED, type Settle } from '../../base/async/waiting.ts'
 import type { Budget } from '../../base/budget.ts'
 import { hashOf } from '../../base/rendezvous.ts'
 import { isInternal, OWN_PREFIX } from '../../base/reserved-names.ts'
@@ -78,14 +78,20 @@ export class Asker implements RequestEvents {
   }
 
   ask(to: string | RequestTarget, content: Content, waiting: Waiting): Promise<ReceivedMessage> {
-    const { clock } = this.#parts
-    const { signal, timeoutMs = ANSWER_WITHIN_MS } = waiting
-    return new Promise((resolve, reject) => {
-      const request = new OpenRequest(this, to, content, { resolve, reject })
-      request.key = content.key ?? this.#keyOf(to)
-      request.limit(clock, { signal, timeoutMs })
-      if (!request.hasEnded) this.#route(request)
-    })
+    return new Promise((resolve, reject) => this.begin(to, content, waiting, { resolve, reject }))
+  }
+
+  /** The same without a promise. */
+  begin(
+    to: string | RequestTarget,
+    content: Content,
+    { signal, timeoutMs = ANSWER_WITHIN_MS }: Waiting,
+    settle: Settle<ReceivedMessage>,
+  ): void {
+    const request = new OpenRequest(this, to, content, settle)
+    request.key = content.key ?? this.#keyOf(to)
+    request.limit(this.#parts.clock, { signal, timeoutMs })
+    if (!request.hasEnded) this.#route(request)
   }
 
   #keyOf(to: string | RequestTarget): ShardKey | undefined {

@@ -7,6 +7,7 @@ import type { TypedMessage } from '../../api/messages-api.ts'
 import type { Payload } from '../../api/state-api.ts'
 import { type BindContext, isThenable } from '../../base/async/listeners.ts'
 import { TurnMeter } from '../../base/async/turn-meter.ts'
+import { inMicrotask } from '../../base/async/waiting.ts'
 import type { Clock } from '../../base/clock.ts'
 import { failureOf } from '../../base/failure.ts'
 import { payloadBytes } from '../../base/payload.ts'
@@ -69,10 +70,13 @@ export interface Asked {
   readonly timeoutMs: Millis
   /** Set when its handler begins, unless it has no deadline. */
   arrival: Arrival | undefined
+  /** Called when its handler has ended. */
+  onEnd: (() => void) | undefined
 }
 
 interface Registered {
-  readonly serve: (request: Asked) => Promise<void>
+  readonly serve: (request: Asked) => boolean
+  readonly isUrgent: boolean
   readonly inTurn: boolean
   readonly shedder: LoadShedder
   runs: number
@@ -112,16 +116,17 @@ export class Handlers {
   }
 
   get urgentWorking(): number {
-    const urgent = [...this.#registeredByName].filter(([name]) => isUrgent(name))
-    return urgent.reduce((sum, [, { runs }]) => sum + runs, 0)
+    const urgent = [...this.#registeredByName.values()].filter((one) => one.isUrgent)
+    return urgent.reduce((sum, { runs }) => sum + runs, 0)
   }
 
   /** Returns a function that ends the handler. */
   register(name: string, handler: Handler): () => void {
-    const run = (request: Asked) => this.#answer(handler, request, registered)
+    const run = (request: Asked): boolean => this.#answer(handler, request, registered)
     const serve = this.#parts.bindContext?.(run) ?? run
     const inTurn = handler.inTurn === true
-    const registered: Registered = { serve, inTurn, shedder: new LoadShedder(), runs: 0, ends: 0 }
+    const shedder = new LoadShedder()
+    const registered = { serve, inTurn, isUrgent: isUrgent(name), shedder, runs: 0, ends: 0 }
     this.#registeredByName.set(name, registered)
     this.#onChange(name)
     return () => {
@@ -158,6 +163,7 @@ export class Handlers {
       waitedMs,
       timeoutMs,
       arrival: undefined,
+      onEnd: undefined,
     }
   }
 
@@ -167,24 +173,27 @@ export class Handlers {
     return isExpired
   }
 
-  /** Resolves when the handler has ended. Undefined if it does not run. A keyed request may have waited here. */
-  begin(request: Asked, hasWaited = false): Promise<void> | undefined {
+  /** False if the handler does not run. A keyed request may have waited here. */
+  begin(request: Asked, hasWaited = false): boolean {
     const { name, from, isTimed, run, timeoutMs } = request
     const { clock, links, sender } = this.#parts
     const registered = this.#registeredByName.get(name)
-    if (registered === undefined) return undefined
-    if (registered.inTurn && run.ownership === undefined)
-      return void this.fail(request, { message: NEEDS_KEY })
+    if (registered === undefined) return false
+    if (registered.inTurn && run.ownership === undefined) {
+      this.fail(request, { message: NEEDS_KEY })
+      return false
+    }
     if (!isTimed) return registered.serve(request)
     const atMs = hasWaited ? clock.now() : request.atMs
     const waitedMs = request.waitedMs + atMs - request.atMs
-    if (this.#isExpired(name, waitedMs, timeoutMs)) return undefined
+    if (this.#isExpired(name, waitedMs, timeoutMs)) return false
     const wayMs = from === sender.selfName ? 0 : links.paths.lateness.roundTrips.usualMs(from)
     const leftMs = timeoutMs - waitedMs - wayMs - MARGIN_MS
     const { ends, runs, shedder } = registered
     request.arrival = { atMs, timeoutMs, leftMs, waitedMs, runs: runs + 1, ends }
     if (!shedder.refuses(request.arrival)) return registered.serve(request)
-    return void this.refuse(request, waitedMs)
+    this.refuse(request, waitedMs)
+    return false
   }
 
   /** Refuses a request as overloaded. */
@@ -235,49 +244,68 @@ export class Handlers {
     return runs
   }
 
-  async #answer(handler: Handler, request: Asked, registered: Registered): Promise<void> {
+  /** False if the request is invalid. */
+  #answer(handler: Handler, request: Asked, registered: Registered): boolean {
     const { answer, format, encode, isControl, onError } = handler
     const { name, number, back, run } = request
+    const { isUrgent } = registered
     const end = name.startsWith(OWN_PREFIX) ? undefined : this.#parts.activity.handlers.begin(name)
     const message = format?.decode(request.message) ?? request.message
     if (typeof message === 'string') {
       end?.(true)
-      return this.fail(request, { message, invalid: true })
+      this.fail(request, { message, invalid: true })
+      return false
     }
+    const group = this.#group
     let hasFailed = false
+    let endCall: (() => void) | undefined
+    let runs: Map<number, RunSignal> | undefined
     const fail = (error: unknown) => {
       hasFailed = true
       if (!run.hasCaused(error)) onError(error, `request ${name}`)
       this.fail(request, failureOf(error))
     }
-    const group = this.#group
+    const finish = (outcome: unknown, hasThrown = false) => {
+      try {
+        if (hasThrown) throw outcome
+        const reject = (error: unknown) => isUnsendable(error) && fail(error)
+        if (back !== NOWHERE)
+          back.send(
+            encodeEnvelope({ kind: KIND.answer, number, payload: encode(outcome) }),
+            { isUnawaited: true, isUrgent, resolve: UNAWAITED.resolve, reject },
+            isControl ? 'control' : 'session',
+          )
+      } catch (error) {
+        fail(error)
+      }
+      run.end()
+      runs?.delete(number)
+      endCall?.()
+      end?.(hasFailed)
+      group.working--
+      this.working--
+      registered.runs--
+      this.#noteEnd(request, registered)
+      if (request.onEnd) inMicrotask(request.onEnd)
+    }
     group.working++
     this.working++
     registered.runs++
-    let endCall: (() => void) | undefined
-    let runs: Map<number, RunSignal> | undefined
+    let result: unknown
     try {
-      const result = answer(message.withRun(run))
-      if (isThenable(result)) runs = this.#runsOf(request.from).set(number, run)
-      if (runs !== undefined) endCall = TurnMeter.of(this.#parts.clock).beginCall()
-      const payload = encode(await result)
-      const reject = (error: unknown) => isUnsendable(error) && fail(error)
-      back.send(
-        encodeEnvelope({ kind: KIND.answer, number, payload }),
-        { isUnawaited: true, isUrgent: isUrgent(name), resolve: UNAWAITED.resolve, reject },
-        isControl ? 'control' : 'session',
-      )
+      result = answer(message.withRun(run))
     } catch (error) {
-      fail(error)
+      finish(error, true)
+      return true
     }
-    run.end()
-    runs?.delete(number)
-    endCall?.()
-    end?.(hasFailed)
-    group.working--
-    this.working--
-    registered.runs--
-    this.#noteEnd(request, registered)
+    if (isThenable(result)) {
+      runs = this.#runsOf(request.from).set(number, run)
+      endCall = TurnMeter.of(this.#parts.clock).beginCall()
+      Promise.resolve(result).then(finish, (error) => finish(error, true))
+    } else if (isUrgent) finish(result)
+    // Other answers follow what their handler has left to a microtask, such as the marks of its writes.
+    else inMicrotask(() => finish(result))
+    return true
   }
 
   #noteEnd({ arrival, run }: Asked, registered: Registered): void {

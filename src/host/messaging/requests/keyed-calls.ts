@@ -5,6 +5,7 @@
 // earlier one, which its caller sends again (lanes.ts).
 
 import type { KeyOwnership } from '../../api/ownership-api.ts'
+import { inMicrotask } from '../../base/async/waiting.ts'
 import { COST_BYTES } from '../../base/budget.ts'
 import { failureOf } from '../../base/failure.ts'
 import { groupOfHash } from '../../base/key-groups.ts'
@@ -159,16 +160,19 @@ export class KeyedCall {
     return true
   }
 
-  /** Resolves when the handler has ended. Undefined if it does not run. */
-  begin(ownership: KeyOwnership): Promise<void> | undefined {
+  /** Calls `onEnd` in a microtask after the end of the handler, also if that does not run. */
+  begin(ownership: KeyOwnership, onEnd: () => void): void {
     const { handlers } = this.#calls.parts
     const asked = this.#asked
-    const move = this.#isWaiting ? this.#calls.moveOf(asked.from, this.#route.lane) : undefined
-    if (move !== undefined || !handlers.has(this.name)) return void this.turnAway(move ?? DECLINED)
     const hasWaited = this.#isWaiting
+    const moved = hasWaited ? this.#calls.moveOf(asked.from, this.#route.lane) : undefined
+    const move = handlers.has(this.name) ? moved : (moved ?? DECLINED)
     this.#endWait()
     asked.run.ownership = ownership
-    return asked.run.isAborted ? undefined : handlers.begin(asked, hasWaited)
+    asked.onEnd = onEnd
+    if (move !== undefined) this.turnAway(move)
+    else if (!asked.run.isAborted && handlers.begin(asked, hasWaited)) return
+    inMicrotask(onEnd)
   }
 
   turnAway(move: Move): void {

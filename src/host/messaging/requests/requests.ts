@@ -1,7 +1,7 @@
 // Requests as applications call them: checks and encodes the arguments. `asker.ts` sends requests,
 // `handlers.ts` answers them, and `offers.ts` announces which handlers this node has.
 
-import type { MemberView } from '../../../core/index.ts'
+import type { MemberView, Millis } from '../../../core/index.ts'
 import type {
   HandlerOptions,
   Message,
@@ -12,6 +12,7 @@ import type {
 } from '../../api/messages-api.ts'
 import type { Waiting } from '../../api/waiting-api.ts'
 import { checkFunction, checkWaiting, configError, readFlag, show } from '../../base/arguments.ts'
+import type { Settle } from '../../base/async/waiting.ts'
 import { exactJson } from '../../base/json.ts'
 import { namedError } from '../../base/named-error.ts'
 import { checkNames } from '../../base/option-names.ts'
@@ -173,13 +174,20 @@ export class Requests {
     return this.#asker.ask(to, { name, payload, isControl: options.isControl }, options)
   }
 
+  /** Sends a request of the library. `settle` may be called at once, or while a link reads. */
+  readonly begin = (
+    to: string,
+    name: string,
+    text: string,
+    timeoutMs: Millis,
+    settle: Settle<ReceivedMessage>,
+  ): void => this.#asker.begin(to, { name, payload: cutText(text) }, { timeoutMs }, settle)
+
   /** Sends a request of the library that wants no answer. It stays in order with the others. */
   readonly tell = (to: string, name: string, text: string): void => {
-    const { sender } = this.#parts
     const payload = cutText(text)
     const message = encodeEnvelope({ kind: KIND.request, number: NO_ANSWER, name, payload })
-    const send = async () => sender.passAhead(to, message, UNAWAITED_URGENT, 'member')
-    send().catch(() => {})
+    this.#parts.sender.passAhead(to, message, UNAWAITED_URGENT, 'member')
   }
 
   awaits(member: string): boolean {
@@ -273,7 +281,7 @@ export class Requests {
     if (route === undefined && !this.#handlers.has(name)) return false
     const asked = this.#handlers.receive(envelope, message)
     if (asked === undefined) return 'expired'
-    if (route === undefined) void this.#handlers.begin(asked)
+    if (route === undefined) this.#handlers.begin(asked)
     else this.keyed.receive(asked, route)
     return true
   }

@@ -36,6 +36,8 @@ export class Flusher {
   planReceipt(connection: Connection): void {
     // One event loop iteration may read megabytes, and the sender would stand still meanwhile.
     if (connection.owesMuch) return this.plan()
+    // The frame with the answer will carry it.
+    if (this.#parts.isPlanned && connection.isAwaited) return
     const nowMs = connection.heardMs
     const delayMs = connection.isAwaited ? this.#pace.arrived(nowMs) : UNAWAITED_MS
     if (nowMs + delayMs >= this.#receiptAtMs) return

@@ -8,6 +8,7 @@
 
 import { answerWaitMs, type OwnLag, pauseMs } from '../../../core/base/waits.ts'
 import type { Address, Millis, StreamId } from '../../../core/index.ts'
+import type { Settle } from '../../base/async/waiting.ts'
 import type { Clock } from '../../base/clock.ts'
 import { Deadline } from '../../base/deadline.ts'
 import type { Dialler, StreamInput } from '../../base/transport.ts'
@@ -171,11 +172,20 @@ export class Paths implements OwnLag {
   /** Settles as `asking` does, but rejects as soon as the member is doubted. */
   unlessDoubted<T>(name: string, asking: Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
-      const waiter = { name, reject }
-      if (this.isDoubted(name)) reject(this.errorFor(name))
-      else this.#waiters.add(waiter)
-      void asking.then(resolve, reject).then(() => this.#waiters.delete(waiter))
+      const settle = this.settleUnlessDoubted(name, { resolve, reject })
+      asking.then(settle.resolve, settle.reject)
     })
+  }
+
+  /** The same without a promise: passes the first outcome on. */
+  settleUnlessDoubted<T>(name: string, { resolve, reject }: Settle<T>): Settle<T> {
+    const waiter = { name, reject }
+    if (this.isDoubted(name)) reject(this.errorFor(name))
+    else this.#waiters.add(waiter)
+    return {
+      resolve: (value) => void (this.#waiters.delete(waiter) && resolve(value)),
+      reject: (error) => void (this.#waiters.delete(waiter) && reject(error)),
+    }
   }
 
   /** Calls `listener` in a later event loop iteration when a path has broken, and when that has ended. */

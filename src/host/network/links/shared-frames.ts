@@ -5,6 +5,7 @@
 // and counts them as if it had written them alone. A link that lacks room goes on by itself.
 
 import { LINK_SHARERS_MAX } from '../../../core/wire/index.ts'
+import { inMicrotask } from '../../base/async/waiting.ts'
 import type { Clock } from '../../base/clock.ts'
 import { Connection, type Sharer } from './connection.ts'
 import type { Outgoing } from './outgoing.ts'
@@ -33,7 +34,7 @@ export class SharedFrames {
   plan(writer: Writer): void {
     if (writer.isPlanned) return
     writer.isPlanned = true
-    if (this.#planned.push(writer) === 1) void Promise.resolve().then(() => this.#flush())
+    if (this.#planned.push(writer) === 1) inMicrotask(() => this.#flush())
   }
 
   #flush(): void {

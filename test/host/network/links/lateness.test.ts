@@ -17,23 +17,27 @@ async function rig(delayMs = 1) {
   // Only the samples of this test count, and not those from the founding of the council.
   await cluster.run(3000)
   paths.lateness.roundTrips.forget('n2')
-  for (let i = 0; i < 10; i++) await cluster.complete(ask())
+  let roundTripMs = Number.POSITIVE_INFINITY
+  for (let i = 0; i < 10; i++) {
+    const sentMs = cluster.nowMs
+    const answeredMs = await cluster.complete(ask().then(() => cluster.nowMs))
+    roundTripMs = Math.min(roundTripMs, answeredMs - sentMs)
+  }
   const lateAtMs: number[] = []
   const cancel = paths.whenLate('n2', () => lateAtMs.push(cluster.nowMs))
-  return { cluster, paths, ask, lateAtMs, cancel }
+  return { cluster, paths, ask, lateAtMs, cancel, roundTripMs }
 }
 
 test.each([1, 50])(
   'a member %i ms away is late after two round trips and 10 ms, until it answers',
   async (delayMs) => {
-    const { cluster, paths, ask, lateAtMs } = await rig(delayMs)
+    const { cluster, paths, ask, lateAtMs, roundTripMs } = await rig(delayMs)
     const startMs = cluster.nowMs
     cluster.freeze('n2', 300)
     const answer = ask()
     await cluster.run(290)
     expect(lateAtMs).toEqual([expect.closeTo(startMs + paths.lateAfterMs('n2'), 1)])
-    expect(paths.lateAfterMs('n2')).toBeGreaterThan(10 + 2 * delayMs)
-    expect(paths.lateAfterMs('n2')).toBeLessThan(10 + 5 * delayMs)
+    expect(paths.lateAfterMs('n2')).toBeCloseTo(10 + 2 * roundTripMs, 1)
     expect([paths.isLate('n2'), paths.isLate('n3')]).toEqual([true, false])
     await cluster.complete(answer)
     expect(paths.isLate('n2')).toBe(false)
@@ -49,7 +53,8 @@ test('the blocks of a member do not give it more time', async () => {
 
 test('a newcomer gets the time of the others', async () => {
   const { paths } = await rig(50)
-  expect(paths.lateAfterMs('n4')).toBeGreaterThan(110)
+  const shortestMs = ['n2', 'n3'].map((name) => paths.lateness.roundTrips.shortestMs(name) ?? 0)
+  expect(paths.lateAfterMs('n4')).toBe(10 + 2 * Math.min(...shortestMs))
 })
 
 test('a block of the asking process makes nobody late', async () => {

@@ -8,7 +8,7 @@
 
 import { backOffMs } from '../../../../core/base/back-off.ts'
 import type { Millis, Random } from '../../../../core/index.ts'
-import type { WaitGroup } from '../../../base/async/waiting.ts'
+import type { Begin, WaitGroup } from '../../../base/async/waiting.ts'
 import type { Faults } from '../../../reports/faults/faults.ts'
 import { ASK_MS, LEASE_MS, PAUSE_MS_MAX, PAUSE_MS_MIN } from '../../hand-over/times.ts'
 import { type Claim, DEPARTED, hasBegun, isFinished } from '../protocol/claims.ts'
@@ -69,24 +69,24 @@ export class Attempt {
   }
 
   /** Asks until the outcome is clear, or the wait of the call ends. */
-  async decide(): Promise<Outcome> {
+  decide(): Promise<Outcome> {
     const wait = this.#wait
-    wait.noteAsking()
-    try {
-      return await wait.until<Outcome>(
-        ({ resolve, reject }) => {
-          this.#bid().then(resolve, reject)
-          return () => {
-            this.#isOver = true
-          }
-        },
-        { waiting: wait.voteLimits, group: this.#parts.pausesOf(wait.call) },
-      )
-    } catch (error) {
-      this.#withdraw()
-      if (this.#lastMiss === undefined || !wait.isLimit(error)) throw error
-      return this.#lastMiss
+    const step = { waiting: wait.voteLimits, group: this.#parts.pausesOf(wait.call) }
+    const begin: Begin<Outcome> = ({ resolve, reject }) => {
+      this.#bid().then(resolve, reject)
+      return () => {
+        this.#isOver = true
+      }
     }
+    wait.noteAsking()
+    return new Promise((resolve, reject) => {
+      const giveUp = (error: unknown) => {
+        this.#withdraw()
+        if (this.#lastMiss !== undefined && wait.isLimit(error)) resolve(this.#lastMiss)
+        else reject(error)
+      }
+      wait.settle(begin, { resolve, reject: giveUp }, step)
+    })
   }
 
   async #bid(): Promise<Outcome> {

@@ -1,6 +1,6 @@
 // The wait of one call for its key: behind other calls, in a line, and during a vote.
 //
-// Invariant: after the join, each of these steps goes through `until`, and so ends at the call's time limit and
+// Invariant: after the join, each of these steps goes through `settle`, and so ends at the call's time limit and
 // at its signal. The step then undoes what it has begun. Nothing here ends a job or section that has its key.
 
 import type { Millis } from '../../../../core/index.ts'
@@ -9,8 +9,9 @@ import {
   isTimeout,
   type Limits,
   remaining,
+  type Settle,
+  settleWithin,
   type WaitGroup,
-  wait,
 } from '../../../base/async/waiting.ts'
 import type { Clock } from '../../../base/clock.ts'
 import type { Call } from './call.ts'
@@ -80,13 +81,18 @@ export class CallWait {
   }
 
   /** Awaits one step. The function that `begin` returns is called at its end. */
-  until<T>(begin: Begin<T>, { waiting = this.rest(), group, cause }: Step = {}): Promise<T> {
-    return wait({ clock: this.#clock, waiting, what: this.call.kind, group, begin }).catch(
-      (error) => {
-        if (!this.isLimit(error)) throw error
-        throw timedOut(this.call, cause ?? this.#cause, waiting.wholeMs ?? waiting.timeoutMs)
-      },
-    )
+  until<T>(begin: Begin<T>, step?: Step): Promise<T> {
+    return new Promise((resolve, reject) => this.settle(begin, { resolve, reject }, step))
+  }
+
+  /** The same without a promise. */
+  settle<T>(begin: Begin<T>, { resolve, reject }: Settle<T>, step: Step = {}): void {
+    const { waiting = this.rest(), group, cause } = step
+    const limitMs = waiting.wholeMs ?? waiting.timeoutMs
+    const fail = (error: unknown) =>
+      reject(this.isLimit(error) ? timedOut(this.call, cause ?? this.#cause, limitMs) : error)
+    const parts = { clock: this.#clock, waiting, what: this.call.kind, group, begin }
+    settleWithin(parts, { resolve, reject: fail })
   }
 
   /** Whether the time limit has caused this error. The reason of a signal can be a timeout too. */

@@ -9,7 +9,6 @@
 import { backOffMs } from '../../../../core/base/back-off.ts'
 import { HearsayError, type Millis, majorityOf, Random } from '../../../../core/index.ts'
 import {
-  type Limits,
   nextIteration,
   remaining,
   type Settle,
@@ -55,8 +54,8 @@ import type { Run } from './run.ts'
 import { Stalls } from './stalls.ts'
 import { VoteQueue } from './vote-queue.ts'
 
-/** Locks rely on a check of the join for this time, since it costs an iteration of the event loop. */
-const READY_MS = 100
+/** Locks that this node decides alone would never yield to the event loop. They do so after this time. */
+const YIELD_AFTER_MS = 100
 /** How long a vote may stay undecided by default. */
 const DECIDE_MS = 60_000
 /** Unless its call ends, a vote gets at least this time, in which silent members usually answer or fail. */
@@ -70,6 +69,7 @@ export interface LeasesParts {
   readonly host: TableHost
   readonly council: Council
   readonly faults: Faults
+  readonly isReady: () => boolean
   readonly limits: NodeLimits
   readonly runs: Runs
   readonly tokens: Tokens
@@ -103,6 +103,7 @@ export class Leases implements AttemptParts {
   readonly #earlier: EarlierHolders
   readonly #allowsSplit: boolean
   readonly #showsExits: boolean
+  readonly #isReady: () => boolean
   readonly #lockPauses: WaitGroup
   readonly #votes: VoteQueue
   /** The calls that wait for the first term that this node learns. */
@@ -110,11 +111,13 @@ export class Leases implements AttemptParts {
   #termDueMs: Millis | undefined
   #iteration: Promise<void> | undefined
   #waitingCalls = 0
-  #readyUntilMs = 0
+  /** When the first lock of this iteration of the event loop was called. */
+  #firstLockMs: Millis | undefined
 
   constructor(parts: LeasesParts) {
     const { host, council, faults, limits, runs, tokens, voter, allowsSplit } = parts
     this.#showsExits = parts.showsExits
+    this.#isReady = parts.isReady
     this.host = host
     this.council = council
     this.faults = faults
@@ -202,21 +205,6 @@ export class Leases implements AttemptParts {
     throw errorOf(call, taken)
   }
 
-  /** Waits for the lease, or until another run has finished. */
-  async awaitEnd(call: Call, wait = new CallWait(this, call)): Promise<Lease | Claim> {
-    if (call.kind === 'once') this.checkRoom(call)
-    this.#waitingCalls++
-    this.budget.add(COST_BYTES.keyCall)
-    try {
-      return await this.#waitInLine(wait)
-    } catch (error) {
-      throw withTitle(error, call)
-    } finally {
-      this.budget.remove(COST_BYTES.keyCall)
-      this.#waitingCalls--
-    }
-  }
-
   /** Throws if too many calls wait. `queuedCalls` are those that wait outside this class. */
   checkRoom(call: Call, queuedCalls = 0): void {
     const calls = this.#waitingCalls + queuedCalls
@@ -235,40 +223,54 @@ export class Leases implements AttemptParts {
     return new HearsayError('HEARSAY_QUEUE_FULL', text)
   }
 
-  async #waitInLine(wait: CallWait): Promise<Lease | Claim> {
-    const { call } = wait
-    await this.awaitJoin(wait)
-    let delay = this.#waitsBeforeAsking(call) ? AWAITED : undefined
-    for (let turns = 0; ; ) {
-      if (delay !== undefined) {
-        // A try takes no place, which would keep the next try from a free lock.
-        if (call.isTry) throw timedOut(call, delay)
-        wait.noteDelay(delay)
-        if (delay.reason === 'busy' && !this.#isCrowded(call)) this.#callDeputy(wait, turns++)
-        await this.#awaitTurn(wait)
+  /** Waits for the lease, or until another run has finished. */
+  async awaitEnd(call: Call, wait = new CallWait(this, call)): Promise<Lease | Claim> {
+    if (call.kind === 'once') this.checkRoom(call)
+    this.#waitingCalls++
+    this.budget.add(COST_BYTES.keyCall)
+    try {
+      const joining = this.awaitJoin(wait)
+      if (joining !== undefined) await joining
+      let delay = this.#waitsBeforeAsking(call) ? AWAITED : undefined
+      for (let turns = 0; ; ) {
+        if (delay !== undefined) {
+          // A try takes no place, which would keep the next try from a free lock.
+          if (call.isTry) throw timedOut(call, delay)
+          wait.noteDelay(delay)
+          if (delay.reason === 'busy' && !this.#isCrowded(call)) this.#callDeputy(wait, turns++)
+          await this.#awaitTurn(wait)
+        }
+        const taken = await this.#attempt(wait, delay ? 'turn' : 'arriving', DECIDE_MS_MIN)
+        if (taken instanceof Lease) return taken
+        if (taken.kind === 'lost' && taken.claim && isFinished(taken.claim))
+          return await this.#follow(wait, taken.claim)
+        if (taken.kind !== 'lost' && mayRunElsewhere(call, this.council)) throw errorOf(call, taken)
+        // The next turn may come at once, before the timer of its wait.
+        const { timeoutMs, wholeMs } = wait.rest()
+        if (delay !== undefined && timeoutMs === 0) throw timedOut(call, delayOf(taken), wholeMs)
+        delay = delayOf(taken)
       }
-      const taken = await this.#attempt(wait, delay ? 'turn' : 'arriving', DECIDE_MS_MIN)
-      if (taken instanceof Lease) return taken
-      if (taken.kind === 'lost' && taken.claim && isFinished(taken.claim)) {
-        // The caller has waited for the job, and goes on to read what it wrote.
-        const arrival = this.#earlier.await(call.key)
-        if (arrival === undefined || (await this.#within(wait, arrival))) return taken.claim
-        throw errorOf(call, { kind: 'behind' })
-      }
-      if (taken.kind !== 'lost' && mayRunElsewhere(call, this.council)) throw errorOf(call, taken)
-      // The next turn may come at once, before the timer of its wait.
-      const { timeoutMs, wholeMs } = wait.rest()
-      if (delay !== undefined && timeoutMs === 0) throw timedOut(call, delayOf(taken), wholeMs)
-      delay = delayOf(taken)
+    } catch (error) {
+      throw withTitle(error, call)
+    } finally {
+      this.budget.remove(COST_BYTES.keyCall)
+      this.#waitingCalls--
     }
   }
 
-  /** Waits for the lease of a lock or singleton. Their keys are released after each run, so a finished one is an error. */
-  async awaitLease(call: Call, wait?: CallWait): Promise<Lease> {
-    const taken = await this.awaitEnd(call, wait)
-    if (taken instanceof Lease) return taken
-    const text = `${titleOf(call)}: ${taken.holder} has used the key '${call.key}' for a job; rename that job`
+  /** The caller has waited for a job, and goes on to read what it wrote. */
+  async #follow(wait: CallWait, finished: Claim): Promise<Claim> {
+    const { call } = wait
+    const arrival = this.#earlier.await(call.key)
+    if (arrival && !(await this.#within(wait, arrival))) throw errorOf(call, { kind: 'behind' })
+    if (call.kind === 'once') return finished
+    const text = `${titleOf(call)}: ${finished.holder} has used the key '${call.key}' for a job; rename that job`
     throw new HearsayError('HEARSAY_CONFIG', text)
+  }
+
+  /** Waits for the lease of a lock or singleton. Their keys are released after each run, so a finished one is an error. */
+  awaitLease(call: Call, wait?: CallWait): Promise<Lease> {
+    return this.awaitEnd(call, wait) as Promise<Lease>
   }
 
   /** All members of a large cluster may offer a singleton. They must not all connect to its first voter. */
@@ -305,36 +307,37 @@ export class Leases implements AttemptParts {
     return wait.until(({ resolve }) => this.voter.lines.enter(call.key, resolve), { group })
   }
 
-  async awaitJoin(wait: CallWait): Promise<void> {
-    wait.rest = await this.joined(wait.call, wait.rest)
+  /** Waits until this node has joined and may ask for keys. Undefined if a lock need not wait. */
+  awaitJoin(wait: CallWait): Promise<void> | undefined {
+    const { clock } = this.host
+    const { kind, signal } = wait.call
+    const isOpen = kind === 'lock' && !signal?.aborted && this.#lockPauses.ended === undefined
+    if (!isOpen || this.council.term === undefined || !this.#isReady()) return this.#join(wait)
+    if (this.#firstLockMs === undefined) clock.soon(() => (this.#firstLockMs = undefined))
+    this.#firstLockMs ??= wait.sinceMs
+    return wait.sinceMs < this.#firstLockMs + YIELD_AFTER_MS ? undefined : this.#join(wait)
   }
 
-  /**
-   * Waits until this node has joined and may ask for keys. Returns a function that gives the rest of the
-   * call's limits. Only the join counts against them, since no caller can shorten the wait after it.
-   */
-  async joined(call: Call, earlier?: () => Limits): Promise<() => Limits> {
+  /** Only the join counts against the call's limits, since no caller can shorten the wait after it. */
+  async #join(wait: CallWait): Promise<void> {
     const { clock, ready } = this.host
+    const { call } = wait
     const { kind, signal } = call
     const pauses = this.pausesOf(call)
-    let rest = earlier ?? remaining(clock, call)
     throwIfAborted(signal)
     pauses.throwIfEnded()
-    if (kind === 'lock' && clock.now() < this.#readyUntilMs) return rest
     const isDefault = call.timeoutMs === undefined || (kind === 'lock' && call.timeoutMs === 0)
     try {
-      await ready(isDefault && kind !== 'singleton' ? { signal, timeoutMs: JOIN_MS } : rest())
+      await ready(isDefault && kind !== 'singleton' ? { signal, timeoutMs: JOIN_MS } : wait.rest())
     } catch (error) {
       throw withReason(error, call, UNANSWERED)
     }
     if (this.council.term === undefined && !this.#isCrowded(call)) {
-      const limits = rest()
+      const limits = wait.rest()
       await this.#awaitTerm(call)
-      rest = remaining(clock, limits)
+      wait.rest = remaining(clock, limits)
     }
     pauses.throwIfEnded()
-    if (this.council.term !== undefined) this.#readyUntilMs = clock.now() + READY_MS
-    return rest
   }
 
   /** A healthy cluster has its council within this wait. After it, calls use their own limits, and name the cause. */

@@ -26,7 +26,7 @@ export class VoteQueue {
   async run<T>(
     wait: CallWait,
     withinMs: Millis,
-    joined: Promise<void>,
+    joined: Promise<void> | undefined,
     vote: () => Promise<T>,
   ): Promise<T> {
     // The budget must have room for the lease of a job, since nothing refuses the call later.

@@ -2,10 +2,12 @@
 // Requests of one moment share a message, and those to this node need none. A message that takes no key gets no reply.
 //
 // A batch leaves in a microtask, so that a release is written before its caller can block the process. Rate
-// limits (adapters/limits/batches.ts) wait for the end of the event loop iteration, and need no order.
+// limits (counts/batches.ts) wait for the end of the event loop iteration, and need no order.
 
 import { answerWaitMs } from '../../../../core/base/waits.ts'
 import type { Millis } from '../../../../core/index.ts'
+import type { Message } from '../../../api/messages-api.ts'
+import { inMicrotask } from '../../../base/async/waiting.ts'
 import type { Council } from '../../council/council.ts'
 import type { TableHost } from '../../hand-over/table.ts'
 import {
@@ -23,7 +25,7 @@ import type { Traces } from './traces.ts'
 export interface Counter {
   /** The usual time for its answers. */
   readonly askMs: Millis
-  /** Receives the answer of a member in a later microtask; undefined if it gives none. */
+  /** Receives the answer of a member, never during `send`; undefined if it gives none. */
   count(member: string, reply: Reply | undefined, result: Result | undefined): void
 }
 
@@ -49,7 +51,7 @@ export class VoterClient {
   }
 
   send(member: string, request: ClaimRequest, counter?: Counter): void {
-    if (this.#batchByMember.size === 0) void Promise.resolve().then(this.#flush)
+    if (this.#batchByMember.size === 0) inMicrotask(this.#flush)
     const batch = this.#batchByMember.get(member) ?? { requests: [], counters: [] }
     this.#batchByMember.set(member, batch)
     batch.requests.push(request)
@@ -79,7 +81,7 @@ export class VoterClient {
   }
 
   #ask(member: string, batch: Batch): void {
-    const { clock, paths, request, tell } = this.#host
+    const { beginRequest, clock, paths, tell } = this.#host
     const cursors = this.#traces.cursorsFor(member, () => keysOfBids(batch.requests))
     const payload = writeRequests(
       this.#council.term?.id ?? '',
@@ -89,11 +91,12 @@ export class VoterClient {
     )
     const askMs = Math.max(...batch.counters.map((counter) => counter?.askMs ?? 0))
     if (askMs === 0) return tell(member, VOTE_REQUEST, payload)
-    const asking = request(member, VOTE_REQUEST, payload, { timeoutMs: answerWaitMs(paths, askMs) })
-    paths.unlessDoubted(member, asking).then(
-      ({ text }) => count(member, batch, this.#read(member, text)),
-      () => count(member, batch, undefined),
-    )
+    const settle = paths.settleUnlessDoubted<Message>(member, {
+      resolve: ({ text }) => count(member, batch, this.#read(member, text)),
+      // A link may be in the middle of ending its session.
+      reject: () => inMicrotask(() => count(member, batch, undefined)),
+    })
+    beginRequest(member, VOTE_REQUEST, payload, answerWaitMs(paths, askMs), settle)
   }
 
   #read(member: string, text: string): Reply | undefined {

@@ -62,6 +62,7 @@ export class Voter {
     host.onRequest(VOTE_REQUEST, ({ from, text }) => {
       const { termId, requests, cursors } = readRequests(text, clock.now())
       const reply = this.answer(requests, from, termId)
+      if (!requests.some((one) => 'put' in one)) return undefined
       const news = parts.traces.newsFor(() => keysOfBids(requests), cursors)
       return writeReply({ news, ...reply }, clock.now())
     })
