@@ -21,6 +21,7 @@ import { Counts } from './counts/counts.ts'
 import { Roster } from './hand-over/roster.ts'
 import type { TableHost } from './hand-over/table.ts'
 import { Tables } from './hand-over/tables.ts'
+import { LEASE_MS } from './hand-over/times.ts'
 import { Holders } from './holder.ts'
 import type { LeaveLimits } from './leases/caller/held-leases.ts'
 import { Leases } from './leases/caller/leases.ts'
@@ -296,6 +297,7 @@ function makeShards(
   providers.leases = {
     areGranted: () => leases.council.cause?.kind !== 'outdated',
     problem: () => leases.council.problem,
+    leaseMs: LEASE_MS,
   }
   return shards
 }

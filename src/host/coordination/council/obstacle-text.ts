@@ -1,6 +1,7 @@
 // Says why the council cannot decide, and what ends that. Errors, the log and `doctor` share these texts.
 // A member cannot tell a lost host from a partition, so no advice here may be followed without looking.
 
+import { isLoopbackHost } from '../../../core/base/address.ts'
 import { removalAdvice } from '../../base/removal-advice.ts'
 import type { Obstacle } from './roll-call-rule.ts'
 
@@ -13,7 +14,7 @@ export function obstacleText(obstacle: Obstacle): string {
     case 'outdated':
       return `${shown(obstacle.names)} runs release 0.10.0, which votes by another rule; no lock or job is granted here until all members run 0.11.0, so complete the upgrade`
     case 'absent':
-      return `${shown(obstacle.names)} (at ${shown(obstacle.addresses)}) fell silent, and may be granting keys behind a partition; check the network. ${absentAdvice(obstacle)}`
+      return absenceText(obstacle)
     case 'unheard':
       return `the voters must be chosen anew, and ${shown(obstacle.names)} has not answered; check it with \`hearsay doctor\``
     case 'seeds':
@@ -29,9 +30,19 @@ export function obstacleText(obstacle: Obstacle): string {
   }
 }
 
-function absentAdvice({ names, isComplete }: Extract<Obstacle, { kind: 'absent' }>): string {
-  const itself = isComplete ? 'Work goes on about a minute after join stops listing it. ' : ''
-  return `${itself}To go on at once, and ${removalAdvice(names.slice(0, REMOVED_MAX))}`
+/** A loopback seed lists a whole range of ports. Most are unused, so one without a known member is not shown as a member. */
+function absenceText(absence: Extract<Obstacle, { kind: 'absent' }>): string {
+  const isPort = (text: string) =>
+    absence.names.includes(text) &&
+    absence.addresses.includes(text) &&
+    isLoopbackHost(text.replace(/^\[|\]?:\d+$/g, ''))
+  const names = absence.names.filter((name) => !isPort(name))
+  if (names.length === 0) return obstacleText({ kind: 'seeds', names: absence.names })
+  const addresses = absence.addresses.filter((address) => !isPort(address))
+  const itself = absence.isComplete
+    ? 'Work goes on about a minute after join stops listing it. '
+    : ''
+  return `${shown(names)} (at ${shown(addresses)}) fell silent, and may be granting keys behind a partition; check the network. ${itself}To go on at once, and ${removalAdvice(names.slice(0, REMOVED_MAX))}`
 }
 
 function shown(names: readonly string[]): string {

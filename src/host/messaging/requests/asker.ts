@@ -28,6 +28,7 @@ import { Lanes } from './lanes.ts'
 import {
   Attempt,
   type Content,
+  type Lane,
   OpenRequest,
   type RequestEvents,
   type ShardKey,
@@ -103,6 +104,10 @@ export class Asker implements RequestEvents {
 
   keyProblem(): string | undefined {
     return this.#providers.leases.problem()
+  }
+
+  silentOwner({ group, key, name }: Lane): string | undefined {
+    return this.#providers.silentOwner(name, key.tags, group)
   }
 
   /** Handles an answer, or the reason why there is none. Late ones are ignored. */
@@ -200,15 +205,16 @@ export class Asker implements RequestEvents {
   }
 
   ended(request: OpenRequest): void {
-    const { attempt } = request
+    const { attempt, lane } = request
     this.#lanes.delete(request)
     if (attempt === undefined) return this.unrouted.delete(request)
     this.#forgetAttempt(request)
     if (attempt.state !== 'taken') return
     this.#cancel(attempt)
     // Only adds the member to the finding. `Requests` counts the error.
-    if (this.#parts.clock.now() >= request.deadlineMs && !isInternal(request.name))
-      this.#parts.activity.faults.count('request', `no answer from ${attempt.to}`, 0)
+    if (this.#parts.clock.now() < request.deadlineMs || isInternal(request.name)) return
+    const late = (lane && this.silentOwner(lane)) ?? attempt.to
+    this.#parts.activity.faults.count('request', `no answer from ${late}`, 0)
   }
 
   #route(request: OpenRequest): void {

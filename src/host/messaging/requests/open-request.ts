@@ -46,6 +46,8 @@ export interface RequestEvents {
   ended(request: OpenRequest): void
   /** Why keys may have no owner now, with the next step. */
   keyProblem(): string | undefined
+  /** The member for whose lease the requests of a lane may be waiting. */
+  silentOwner(lane: Lane): string | undefined
 }
 
 /** What the moves of a lane have shown. */
@@ -117,8 +119,13 @@ export class OpenRequest extends Wait<ReceivedMessage> {
     const idle = this.lane ? 'no member serves its key' : 'no member has a handler for it'
     const late = this.attempt ? `no answer from ${this.attempt.to}` : idle
     if (this.lane === undefined) return [`request ${this.name}`, late] as const
-    const why = this.events.keyProblem() ?? KEY_ADVICE
-    return [`request ${this.name}`, `${late}; ${why}`] as const
+    const problem = this.events.keyProblem()
+    const owner = problem === undefined ? this.events.silentOwner(this.lane) : undefined
+    const why =
+      owner === undefined
+        ? `${late}; ${problem ?? KEY_ADVICE}`
+        : `${owner}, the last owner of its key, is silent and keeps it for up to 30 s; try again`
+    return [`request ${this.name}`, why] as const
   }
 
   protected undo(): void {

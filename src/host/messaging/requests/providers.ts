@@ -48,6 +48,8 @@ interface Group {
   /** Filled as requests need it. */
   readonly ownerByGroup: (string | undefined)[]
   readonly views: readonly MemberView[]
+  /** Also has the members that have just failed in silence. Made at the first timeout. */
+  withSilent: Rendezvous | undefined
   /** The names of the views, except other workers on a worker, since they cannot reach each other. */
   readonly reachable: ReadonlySet<string>
   /** Where the round robin over `views` continues. */
@@ -61,10 +63,12 @@ export interface KeyLeases {
   readonly areGranted: () => boolean
   /** Why none can be granted now, with the next step. */
   readonly problem: () => string | undefined
+  /** The longest time for which a silent owner keeps its keys. */
+  readonly leaseMs: Millis
 }
 
 export class Providers {
-  leases: KeyLeases = { areGranted: () => true, problem: () => undefined }
+  leases: KeyLeases = { areGranted: () => true, problem: () => undefined, leaseMs: 0 }
   /** Set once the application has asked for owners among them. */
   onChange: ((member: string) => void) | undefined
   readonly #parts: ProvidersParts
@@ -107,6 +111,24 @@ export class Providers {
     ownerByGroup[group] ??= rendezvous.first(placeOf(group))
     const owner = ownerByGroup[group]
     return owner !== undefined && reachable.has(owner) && !this.isAvoided(owner) ? owner : undefined
+  }
+
+  /** The member that owned a group of keys until it fell silent, if its lease may still last. */
+  silentOwner(name: string, tags: RequestTarget['tags'], group: number): string | undefined {
+    const { clock, members, memberView } = this.#parts
+    const mayHold = ({ hasCrashed, sinceMs, status }: MemberView) =>
+      status === 'dead' && !hasCrashed && clock.now() < sinceMs + this.leases.leaseMs
+    const known = this.#groupOf(name, tags)
+    if (known.withSilent === undefined) {
+      const silent = members().filter((view) => mayHold(view) && passes(view, { tags: tags ?? {} }))
+      const views = [...known.views, ...silent.filter(testFor(name))]
+      known.withSilent = new Rendezvous(views.map((view) => view.name))
+    }
+    const owner = memberView(known.withSilent.first(placeOf(group)) ?? '')
+    if (owner === undefined) return undefined
+    const isSilent =
+      owner.status === 'alive' ? this.isAvoided(owner.name) : owner.status === 'suspect'
+    return isSilent || mayHold(owner) ? owner.name : undefined
   }
 
   /** One of the other members, with or without handlers. */
@@ -219,6 +241,7 @@ export class Providers {
       times,
       revision: this.#revision,
       ownerByGroup: [],
+      withSilent: undefined,
       rendezvous: new Rendezvous(views.map((view) => view.name)),
       reachable: new Set(reachable.map((view) => view.name)),
     }

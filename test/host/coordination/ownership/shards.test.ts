@@ -120,7 +120,7 @@ test('an owner that was paused beyond its lease learns of that before its next h
   cluster.freeze('n2', 45_000)
   await cluster.run(15_000)
   const early = cluster.edit(caller, { key }, 1000)
-  await expect(cluster.complete(early)).rejects.toThrow('keeps it for up to 30 s')
+  await expect(cluster.complete(early)).rejects.toThrow('ms: n2, the last owner of its key')
   expect((await cluster.complete(cluster.edit(caller, { key }, 20_000))).from).toBe('n3')
   await cluster.run(30_000)
   expect((await cluster.complete(cluster.edit(caller, { key }))).from).toBe('n2')
