@@ -16,7 +16,7 @@ type Mutate = (bytes: Uint8Array) => Uint8Array
 
 const OWNER: DiskOwner = { label: 'blue', name: 'a' }
 const HEAD = encodeRecord({
-  ...{ record: 'head', snapshotBytes: 0, format: 1, ...OWNER },
+  ...{ record: 'head', format: 1, ...OWNER },
   ...{ generation: 5, ceilingMs: 1_700_000_000_000 },
 })
 /** Length, checksum and type precede the content of a record. */

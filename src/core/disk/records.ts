@@ -2,7 +2,7 @@
 // generation. Integers are varints; texts and bytes follow their length. Times are Unix
 // milliseconds, since machine time starts anew with each process run.
 //
-//   1 head     format, label, name, generation, limit for stamps, [size of the snapshot]
+//   1 head     format, label, name, generation, limit for stamps
 //   2 entry    channel, generation, version, kind (+4: expires), key, [expiry time], [value]
 //   3 reach    channel, generation, base, GC version
 //   4 done     channel, generation
@@ -18,9 +18,12 @@
 //   11 forgotten  copy, key
 //   12 dropped    copy
 //
-// Since format 3, the head has the size of the snapshot: the records that were written together with it. And:
+// Since format 3:
 //
 //   13 row        table, key, time of writing, expiry time, text
+//   14 size       the bytes of the snapshot; it follows the head, and only snapshot.ts reads it
+//
+// The fields of the head never change. Otherwise a release would call a file of a later format damaged.
 
 import { type ByteReader, type ByteWriter, borrowWriter } from '../base/bytes.ts'
 import { readText, writeText } from '../base/sized.ts'
@@ -117,8 +120,6 @@ export interface HeadRecord extends DiskOwner {
   readonly format: number
   readonly generation: number
   readonly ceilingMs: number
-  /** So many bytes follow in any case; 0 before format 3. */
-  readonly snapshotBytes: number
 }
 
 export type DiskRecord = KeptRecord | RowRecord | HeadRecord
@@ -159,8 +160,7 @@ function writePayload(writer: ByteWriter, record: DiskRecord): void {
       writeVarint(writer, record.format)
       writeText(writer, record.label)
       writeText(writer, record.name)
-      writeVarints(writer, record.generation, record.ceilingMs)
-      return record.format > 2 ? writeVarint(writer, record.snapshotBytes) : undefined
+      return writeVarints(writer, record.generation, record.ceilingMs)
     case 'row':
       writeText(writer, record.table)
       writeText(writer, record.key)
@@ -216,8 +216,7 @@ const READERS: Readonly<Record<number, (reader: ByteReader) => DiskRecord>> = {
     const format = readVarint(reader)
     const [label, name] = [readText(reader, LABEL_BYTES_MAX, 0), readText(reader, NAME_BYTES_MAX)]
     const [generation, ceilingMs] = [readTime(reader), readTime(reader)]
-    const snapshotBytes = format > 2 ? readVarint(reader) : 0
-    return { record: 'head', format, label, name, generation, ceilingMs, snapshotBytes }
+    return { record: 'head', format, label, name, generation, ceilingMs }
   },
   [TYPES.row]: (reader) => ({
     record: 'row',

@@ -5,7 +5,7 @@
 import { FileContents } from './contents.ts'
 import { frameEnd, readFrame } from './frames.ts'
 import { DISK_FORMAT, type DiskOwner, type DiskRecord, decodeRecord } from './records.ts'
-import { LatestRows } from './snapshot.ts'
+import { LatestRows, snapshotSpan } from './snapshot.ts'
 import { isTornEnd } from './torn-end.ts'
 
 /** The result of reading a state file. */
@@ -41,7 +41,8 @@ export function recover(bytes: Uint8Array, owner?: DiskOwner): Recovery {
   if (owner !== undefined && (label !== owner.label || name !== owner.name))
     return { kind: 'foreign', found: { label, name } }
   const [book, rows] = [new FileContents({ label, name }, head), new LatestRows()]
-  let [at, records] = [first.end, 1]
+  const { start, end: snapshotEnd } = snapshotSpan(bytes, first.end, format)
+  let [at, records] = [start, 1]
   for (let next = readGroup(bytes, at); next !== undefined; next = readGroup(bytes, at)) {
     for (const record of next.records) {
       if (record.record === 'row') rows.add(record)
@@ -51,7 +52,6 @@ export function recover(bytes: Uint8Array, owner?: DiskOwner): Recovery {
     records += next.records.length
   }
   recoverNumbers(book, bytes, at)
-  const snapshotEnd = first.end + head.snapshotBytes
   const isDamaged = at < snapshotEnd || !isTornEnd(bytes, at)
   const fileBytes = Math.max(bytes.length, snapshotEnd)
   const [lostBytes, mayBeCut] = [fileBytes - at, format > 2 && bytes.length > snapshotEnd]

@@ -1,16 +1,20 @@
-// Writes the snapshot with which each state file begins. The head gives its size, so a file that ends within it is known to be cut.
+// Writes the snapshot with which each state file begins. Its size follows the head, so a file that ends within it is known to be cut.
 
 import { ByteWriter, concat } from '../base/bytes.ts'
+import { readVarint, writeVarint } from '../base/varint.ts'
+import { readWhole } from '../state/lattices/form.ts'
+import { readFrame, writeFrame } from './frames.ts'
 import {
   DISK_FORMAT,
   type DiskOwner,
-  encodeRecord,
   type HeadRecord,
   type KeptCopy,
   type KeptRecord,
   type RowRecord,
   writeRecord,
 } from './records.ts'
+
+const SIZE_TYPE = 14
 
 type Head = DiskOwner & Pick<HeadRecord, 'generation' | 'ceilingMs'>
 
@@ -20,9 +24,20 @@ export function encodeSnapshot(
 ): Uint8Array {
   const body = new ByteWriter()
   for (const list of lists) for (const record of list) writeRecord(body, record)
-  const snapshotBytes = body.length
-  const first = encodeRecord({ record: 'head', format: DISK_FORMAT, ...head, snapshotBytes })
-  return concat(first, body.view())
+  const front = new ByteWriter()
+  writeRecord(front, { record: 'head', format: DISK_FORMAT, ...head })
+  writeFrame(front, SIZE_TYPE, () => writeVarint(front, body.length))
+  return concat(front.view(), body.view())
+}
+
+/** Where the snapshot behind a head begins and ends. If its size cannot be read, the file lacks at least that. */
+export function snapshotSpan(bytes: Uint8Array, headEnd: number, format: number) {
+  if (format < 3) return { start: headEnd, end: headEnd }
+  const next = readFrame(bytes, headEnd)
+  const size =
+    next?.frame.type === SIZE_TYPE ? readWhole(next.frame.payload, readVarint) : undefined
+  if (next === undefined || size === undefined) return { start: headEnd, end: headEnd + 1 }
+  return { start: next.end, end: next.end + size }
 }
 
 /** A file that a process of any name can take over: it has no own keys, and no numbers of a member. */

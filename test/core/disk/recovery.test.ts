@@ -12,7 +12,6 @@ import { crc32c } from '../../../src/core/wire/crc32.ts'
 const US = { label: 'shop', name: 'web-1' }
 const HEAD: DiskRecord = {
   record: 'head',
-  snapshotBytes: 0,
   format: 1,
   ...US,
   generation: 7,
