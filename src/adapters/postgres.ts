@@ -2,6 +2,7 @@
 //
 // Each row is one part of a log, and the first part also counts them. Invariant: an append and a deletion both change that
 // row, so no part that was confirmed is deleted unread. Each call is one unnamed statement, as PgBouncer needs in transaction mode.
+// A row of the log '' is a post: `part` has its id, and `parts` its minute.
 
 import type { StateStore, StoredLog } from '../host/api/store-api.ts'
 import { ofProcess } from '../host/base/copies.ts'
@@ -19,7 +20,7 @@ export interface PostgresPool {
 const CREATE = `CREATE TABLE IF NOT EXISTS hearsay_state (
   label text, log text, part integer, parts integer, bytes bytea NOT NULL, PRIMARY KEY (label, log, part))`
 
-const READ = `SELECT log, bytes FROM hearsay_state WHERE label = $1 AND log <> $2 ORDER BY log, part`
+const READ = `SELECT log, bytes FROM hearsay_state WHERE label = $1 AND log NOT IN ($2, '') ORDER BY log, part`
 
 const BEGIN = `WITH gone AS (
   DELETE FROM hearsay_state head USING unnest($4::text[], $5::integer[]) AS merged (log, parts)
@@ -31,6 +32,14 @@ const BEGIN = `WITH gone AS (
 const APPEND = `WITH head AS (
   UPDATE hearsay_state SET parts = $4 WHERE label = $1 AND log = $2 AND part = 1 RETURNING label, log, parts
 ) INSERT INTO hearsay_state (label, log, part, bytes) SELECT label, log, parts, $3 FROM head`
+
+const MINUTE = 'floor(extract(epoch FROM now()) / 60)'
+
+const POST = `WITH gone AS (
+  DELETE FROM hearsay_state WHERE label = $1 AND log = '' AND parts < ${MINUTE} - 10
+) INSERT INTO hearsay_state (label, log, part, parts, bytes) VALUES ($1, '', $2, ${MINUTE}, $3)`
+
+const POSTS = `SELECT part, bytes FROM hearsay_state WHERE label = $1 AND log = '' AND parts >= ${MINUTE} - 10`
 
 const UNDEFINED_TABLE = '42P01'
 /** Another process has created the table at the same moment. */
@@ -75,11 +84,17 @@ export function postgresStore(pool: PostgresPool): StateStore {
     },
     append: async (label, { id, bytes, parts }) =>
       (await query(APPEND, [label, id, bufferOf(bytes), parts])).rowCount === 1,
+    post: async (label, { id, text }) => void (await query(POST, [label, id, Buffer.from(text)])),
+    async posts(label) {
+      const rows = (await query(POSTS, [label])).rows as Part[]
+      return rows.map(({ part, bytes }) => ({ id: part, text: bufferOf(bytes).toString() }))
+    },
   }
 }
 
 interface Part {
   readonly log: string
+  readonly part: number
   readonly bytes: Uint8Array
 }
 

@@ -188,7 +188,6 @@ function addSharing(parts: ReturnType<typeof addMessaging>) {
   const coordination = new Coordination({
     ...parts,
     rows,
-    stored: () => storage.settled(),
     joined: (waiting) => readiness.wait({ isJoinEnough: true, ...waiting }, 'joining the cluster'),
     ready: (waiting) => readiness.wait(waiting, 'joining the cluster'),
     isReady: () => readiness.isReady,

@@ -1,7 +1,9 @@
 // A database for `state.store` that lives in memory, and so outlasts the nodes of a virtual cluster.
 
 import { concatAll } from '../core/index.ts'
-import type { StateStore } from '../host/api/store-api.ts'
+import type { Post, StateStore } from '../host/api/store-api.ts'
+
+const POSTS_MAX = 1000
 
 /** A `StateStore` in memory. */
 export interface VirtualStore extends StateStore {
@@ -23,10 +25,18 @@ export interface VirtualStore extends StateStore {
  */
 export function virtualStore(): VirtualStore {
   const logsByLabel = new Map<string, Map<string, Uint8Array[]>>()
+  const postsByLabel = new Map<string, readonly Post[]>()
   let calls = 0
-  const logsOf = (label: string) => {
+  const answer = () => {
     if (store.isDown) throw new Error('the virtual store is down')
     calls++
+  }
+  const postsOf = (label: string) => {
+    answer()
+    return postsByLabel.get(label) ?? []
+  }
+  const logsOf = (label: string) => {
+    answer()
     const logs = logsByLabel.get(label) ?? new Map<string, Uint8Array[]>()
     logsByLabel.set(label, logs)
     return logs
@@ -49,6 +59,9 @@ export function virtualStore(): VirtualStore {
       for (const end of merged) if (logs.get(end.id)?.length === end.parts) logs.delete(end.id)
     },
     append: async (label, { id, bytes }) => logsOf(label).get(id)?.push(bytes) !== undefined,
+    post: async (label, post) =>
+      void postsByLabel.set(label, [...postsOf(label), post].slice(-POSTS_MAX)),
+    posts: async (label) => postsOf(label),
   }
   return store
 }

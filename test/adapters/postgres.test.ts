@@ -7,6 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { postgresStore } from '../../src/adapters/postgres.ts'
 import { Random } from '../../src/core/index.ts'
+import type { Post } from '../../src/host/api/store-api.ts'
 import { Postgres } from '../examples/postgres/server.ts'
 import { loopback } from '../interop/support/place.ts'
 import { Program } from '../interop/support/program.ts'
@@ -102,6 +103,7 @@ async function expectKept(label: string, programs: readonly Program[]): Promise<
 
 test.each([
   ['three members with fsync', 3, 'fsync'],
+  ['three members', 3, 'async'],
   ['a single member', 1, 'async'],
 ])(
   '%s lose nothing when all are killed at a random moment, again and again',
@@ -172,5 +174,19 @@ test('a log that has grown is not deleted, one that is deleted takes no part, an
   await store.begin(label, { id: 'c', parts: 1, bytes }, [{ id: 'a', parts: 2 }])
   expect(await store.append(label, { id: 'a', parts: 3, bytes })).toBe(false)
   expect([await logsOf(label), await logsOf('other')]).toEqual([['b 1', 'c 1'], ['a 1']])
+  await pool.end()
+})
+
+test('a post is no log, and goes after ten minutes', async () => {
+  const pool = new (load('pg').Pool)(database)
+  const store = postgresStore(pool)
+  const [old, fresh] = [1, 2].map((id) => ({ id, text: `é\0${id}` })) as [Post, Post]
+  await store.post('posts', old)
+  expect([await store.posts('posts'), await store.posts('other')]).toEqual([[old], []])
+  expect(await store.read('posts', 'own')).toEqual([])
+  await server.query("UPDATE hearsay_state SET parts = parts - 11 WHERE label = 'posts'")
+  expect(await store.posts('posts')).toEqual([])
+  await store.post('posts', fresh)
+  expect(await server.query("SELECT part FROM hearsay_state WHERE label = 'posts'")).toEqual(['2'])
   await pool.end()
 })

@@ -24,6 +24,8 @@ export class Database {
     read: (...given) => this.#call(() => this.#inner.read(...given)),
     begin: (...given) => this.#call(() => this.#inner.begin(...given)),
     append: (...given) => this.#call(() => this.#inner.append(...given)),
+    post: (...given) => this.#call(() => this.#inner.post(...given)),
+    posts: (...given) => this.#call(() => this.#inner.posts(...given)),
   }
 
   get bytes(): number {

@@ -121,8 +121,8 @@ export interface StateOptions {
   /** A folder for this node alone in place of the default one. It needs `name`, and also keeps the node's own keys. */
   readonly dataDir?: string
   /**
-   * `fsync`: a write resolves once it is on the disk or in the database. `async`, the default: it is there within a second, and
-   * only a single member waits for that. `none`: nothing is stored.
+   * `fsync`: a write resolves once it is on the disk or in the database. `async`, the default: it is there within a second. A single
+   * member waits for that, and any member waits for a `store` that works. `none`: nothing is stored.
    */
   readonly durability?: Durability | undefined
 }

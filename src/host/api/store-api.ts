@@ -11,6 +11,16 @@ export interface StateStore {
   begin(label: string, log: StoredLog, merged: readonly LogEnd[]): Promise<void>
   /** Adds the last part to a log. Resolves with false if that log has been deleted. */
   append(label: string, part: StoredLog): Promise<boolean>
+  /** Keeps a short text for at least some minutes. */
+  post(label: string, post: Post): Promise<void>
+  /** The posts that it still keeps. */
+  posts(label: string): Promise<readonly Post[]>
+}
+
+/** What a member behind a partition tells the others. */
+export interface Post {
+  readonly id: number
+  readonly text: string
 }
 
 /** Names a log, and how far it was written. */

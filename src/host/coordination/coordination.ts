@@ -25,7 +25,6 @@ import { LEASE_MS } from './hand-over/times.ts'
 import { Holders } from './holder.ts'
 import type { LeaveLimits } from './leases/caller/held-leases.ts'
 import { Leases } from './leases/caller/leases.ts'
-import type { Stored } from './leases/caller/reports.ts'
 import { Claims } from './leases/protocol/claims.ts'
 import { announceReleased, readReleased } from './leases/protocol/released-runs.ts'
 import { Runs } from './leases/protocol/runs.ts'
@@ -62,7 +61,6 @@ export interface CoordinationParts
   readonly messenger: Messenger
   readonly reader: Reader
   readonly rows: StoredRows
-  readonly stored: Stored
   readonly remains?: (() => Remains) | undefined
 }
 
@@ -128,8 +126,7 @@ export class Coordination implements Part {
     )
     this.leases = leases
     this.#parts = parts
-    const isCutOff = () => leases.council.problem !== undefined
-    this.openRuns = new OpenRuns(this.tables, parts.rows, leases.budget, isCutOff)
+    this.openRuns = new OpenRuns(this.tables, parts.rows, leases.budget, leases.council)
     const { histories } = this.openRuns
     activity.jobs.histories = histories.reports
     this.#trustee = new Trustee({

@@ -1,10 +1,12 @@
 // The commands about state for the core: writes, which wait for other members and for the disk,
 // and catching up with other members before a read.
 
+import { BoundedMap } from '../../core/base/bounded-map.ts'
 import {
   type Command,
   type Config,
   HearsayError,
+  type Millis,
   type Outcome,
   type Quorum,
 } from '../../core/index.ts'
@@ -15,6 +17,7 @@ import { checkCount, checkWaiting } from '../base/arguments.ts'
 import { type Commands, errorFor } from '../base/async/commands.ts'
 import { type EffectCalls, livingWaitMs, unconfirmed } from '../base/async/effect-calls.ts'
 import { type CallLimits, CallTable } from '../base/call-table.ts'
+import type { Clock } from '../base/clock.ts'
 import { namedError } from '../base/named-error.ts'
 import { checkNames } from '../base/option-names.ts'
 import { show } from '../base/texts.ts'
@@ -39,13 +42,14 @@ export interface StateAsker {
 }
 
 export interface StateCommandsParts {
+  readonly clock: Clock
   readonly faults: Faults
   readonly limits: CallLimits
   readonly commands: Commands
   readonly config: Config
   readonly effects: EffectCalls
   readonly gate: JoinGate
-  readonly storage: Pick<Storage, 'keepsOwnKeys' | 'refusal' | 'settled'>
+  readonly storage: Pick<Storage, 'confirmed' | 'keepsOwnKeys' | 'refusal' | 'settled'>
   /** The other living members that hold state. */
   readonly peerNames: () => readonly string[]
 }
@@ -54,6 +58,10 @@ export interface StateCommandsParts {
 const WAIT_MS = 5000
 /** The core names so many members that lack a write. */
 const NAMED_MAX = 5
+/** A counter is hot once its additions have come at shorter intervals than this, and are a second ahead. */
+const ADD_MS = 100
+const HOT_MS = 1000
+const COUNTERS_MAX = 10_000
 /** Each deployment rejects some writes with these. */
 const ENDS: readonly unknown[] = ['HEARSAY_LEFT', 'HEARSAY_CLOSED']
 const REMOVE_HINT =
@@ -63,6 +71,7 @@ export class StateCommands implements StateAsker {
   readonly #parts: StateCommandsParts
   readonly #plainWrites: CallTable
   readonly #awaitedWrites: CallTable
+  readonly #busyUntilByCounter = new BoundedMap<string, Millis>(COUNTERS_MAX)
   /** A write has gone to the core since that last learned of a caller that waits. */
   #isUnsent = false
 
@@ -123,12 +132,24 @@ export class StateCommands implements StateAsker {
   }
 
   #stored(calls: CallTable, command: StateWrite, written: Written): Written | Promise<Written> {
-    const { storage } = this.#parts
+    const { effects, storage } = this.#parts
     const isKept = command.kind === 'state-put' ? !isEphemeral(command) : storage.keepsOwnKeys
     const settled = isKept ? storage.settled() : undefined
     if (settled !== undefined) return settled.then(() => written).finally(() => calls.leave())
     calls.leave()
-    return written
+    const mayWait = storage.confirmed !== undefined && isKept && calls === this.#awaitedWrites
+    if (!mayWait || this.#isHot(command)) return written
+    return storage.confirmed?.(effects.isAwaited)?.then(() => written) ?? written
+  }
+
+  /** Notes an addition. Those to a hot counter would keep a database busy, so they do not wait for it. */
+  #isHot(write: StateWrite): boolean {
+    if (write.kind !== 'state-put' || write.op.lattice !== 'counter' || write.op.kind !== 'add')
+      return false
+    const nowMs = this.#parts.clock.now()
+    const aheadMs = Math.max(0, (this.#busyUntilByCounter.get(write.map) ?? 0) - nowMs)
+    this.#busyUntilByCounter.setNewest(write.map, nowMs + Math.min(aheadMs + ADD_MS, 2 * HOT_MS))
+    return aheadMs >= HOT_MS
   }
 
   #fail(calls: CallTable, command: StateWrite, error: unknown): never {

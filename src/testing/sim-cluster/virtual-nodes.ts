@@ -265,6 +265,8 @@ function untilCrash(store: StateStore, hasCrashed: () => boolean): StateStore {
     read: (...given) => store.read(...given),
     begin: (...given) => (hasCrashed() ? Promise.resolve() : store.begin(...given)),
     append: (...given) => (hasCrashed() ? Promise.resolve(true) : store.append(...given)),
+    post: (...given) => (hasCrashed() ? Promise.resolve() : store.post(...given)),
+    posts: (...given) => store.posts(...given),
   }
 }
 

@@ -1,5 +1,6 @@
-// Checks what `state.store` keeps over a stop of all members: writes, deletions and finished jobs. A call is due once the
-// database and a writer had one undisturbed second for it. Each process that starts after a later stop must show it when it is ready.
+// Checks what `state.store` keeps over a stop of all members: writes, deletions and finished jobs. A call is due when it
+// resolves. Around a fault, it is due once the database and a writer had one undisturbed second for it.
+// Each process that starts after a later stop must show it when it is ready.
 
 import type { Node } from 'hearsay'
 import { Random } from 'hearsay/core'
@@ -8,6 +9,8 @@ import { drawPlan, type Fault, type FaultKind, type Plan, pick } from '../plan.t
 import { type Call, isReady, type MakeWorkload, NEVER, type Run, type World } from '../world.ts'
 
 const STORED_MS = 1000
+/** This long after a fault, calls wait for the database again. */
+const RECOVERED_MS = 2000
 /** After this time, the others have replaced a writer that was killed, or that has fallen silent. */
 const KILL_KNOWN_MS = 3000
 const SILENCE_KNOWN_MS = 20_000
@@ -106,7 +109,8 @@ export const stored: MakeWorkload = (world, random) => {
       // All members make calls that are only just due at each stop.
       for (const { atMs, kind } of world.plan.faults.filter((one) => STOPS.includes(one.kind))) {
         const beforeMs = (kind === 'kill-all' ? STORED_MS + world.slackMs : 0) + 200
-        world.cluster.after(Math.max(0, atMs - beforeMs), () => world.readers.forEach(act))
+        for (const ms of kind === 'kill-all' ? [beforeMs, 100] : [beforeMs])
+          world.cluster.after(Math.max(0, atMs - ms), () => world.readers.forEach(act))
       }
     },
     act(run) {
@@ -204,10 +208,13 @@ function troublesOf({ database, outages, runs, slackMs, stops }: World): readonl
 /** The end of the first stop of all members that this call must outlast. */
 function restartAfter(world: World, troubles: readonly Period[], call?: Call<unknown>): number {
   if (call === undefined || call.error !== undefined) return NEVER
-  const needsMs = STORED_MS + world.slackMs
+  const isDisturbed = troubles.some(
+    ({ fromMs, toMs }) => fromMs <= call.settledMs && toMs + RECOVERED_MS >= call.atMs,
+  )
+  const needsMs = isDisturbed ? STORED_MS + world.slackMs : 0
   let calmMs = call.settledMs
   for (const { fromMs, toMs } of troubles)
-    if (fromMs <= calmMs + needsMs) calmMs = Math.max(calmMs, toMs)
+    if (isDisturbed && fromMs <= calmMs + needsMs) calmMs = Math.max(calmMs, toMs)
   const dueMs = calmMs + needsMs
   // A member that has ended before the trouble did may have been the only one on its side with the change.
   if (calmMs > call.settledMs && call.run.stopMs < dueMs) return NEVER

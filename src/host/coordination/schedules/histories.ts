@@ -6,9 +6,8 @@ import type { Millis } from '../../../core/index.ts'
 import type { JobHistory } from '../../api/history-api.ts'
 import type { Waiting } from '../../api/waiting-api.ts'
 import { listOf } from '../../base/fields.ts'
-import type { TableHost } from '../hand-over/table.ts'
 import { HistoryQuery } from './history-query.ts'
-import { HistoryReports } from './history-reports.ts'
+import { type HistoryHost, HistoryReports } from './history-reports.ts'
 import { type Run, recordOf } from './job-record.ts'
 import { RECORDS_MAX } from './job-records.ts'
 import { OwnRuns } from './own-runs.ts'
@@ -25,11 +24,11 @@ export class Histories {
   /** The ticks that `noOverlap` has skipped on this member. */
   skippedCount = 0
   readonly #query: HistoryQuery
-  readonly #host: TableHost
+  readonly #host: HistoryHost
   readonly #table: ScheduleTable
   #confirmedMs: Millis
 
-  constructor(host: TableHost, table: ScheduleTable) {
+  constructor(host: HistoryHost, table: ScheduleTable) {
     const { clock, selfName } = host
     this.#host = host
     this.#table = table

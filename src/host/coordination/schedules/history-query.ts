@@ -8,10 +8,9 @@ import { listOf, textOf } from '../../base/fields.ts'
 import { namedError } from '../../base/named-error.ts'
 import { checkOptions } from '../../base/option-names.ts'
 import { FEW } from '../hand-over/roster.ts'
-import type { TableHost } from '../hand-over/table.ts'
 import { ASK_MS } from '../hand-over/times.ts'
 import { KEY_LENGTH_MAX } from '../leases/protocol/claim-messages.ts'
-import { historiesOf } from './history-reports.ts'
+import { type HistoryHost, historiesOf } from './history-reports.ts'
 import type { JobRecord, Run } from './job-record.ts'
 import { readRecord, writeRecord } from './record-format.ts'
 import { REPLICAS } from './run-notes.ts'
@@ -24,10 +23,10 @@ const READ_MS = 10_000
 export class HistoryQuery {
   /** Asks the owners of a job, and rejects if none answers. */
   readonly read: (job: string, options: Waiting) => Promise<JobHistory | undefined>
-  readonly #host: TableHost
+  readonly #host: HistoryHost
   readonly #table: ScheduleTable
 
-  constructor(host: TableHost, table: ScheduleTable) {
+  constructor(host: HistoryHost, table: ScheduleTable) {
     this.#host = host
     this.#table = table
     this.read = new CallTable(host.limits, 'jobHistory').counted(this.#read.bind(this))

@@ -11,13 +11,18 @@ import { type JobRecords, RECORDS_MAX } from './job-records.ts'
 import { readRecord, writeRecord } from './record-format.ts'
 import { countOf } from './skips.ts'
 
+export interface HistoryHost extends TableHost {
+  /** Whether this node finds no quorum. It cannot tell then what has become of the runs of others. */
+  readonly isCutOff: () => boolean
+}
+
 export class HistoryReports implements HistoryReads {
   /** The jobs that this process has had. Whether it still schedules one is known only to its scheduler. */
   readonly #ownJobs = new BoundedMap<string, true>(RECORDS_MAX + 1)
-  readonly #host: TableHost
+  readonly #host: HistoryHost
   readonly #records: JobRecords
 
-  constructor(host: TableHost, records: JobRecords) {
+  constructor(host: HistoryHost, records: JobRecords) {
     this.#host = host
     this.#records = records
   }
@@ -70,7 +75,7 @@ export class HistoryReports implements HistoryReads {
 
 /** Merges the records of each job, and shows them as this member sees them now. */
 export function historiesOf(
-  { clock, roster }: TableHost,
+  { clock, isCutOff, roster }: HistoryHost,
   records: readonly JobRecord[],
 ): readonly NamedHistory[] {
   const nowMs = clock.now()
@@ -80,7 +85,7 @@ export function historiesOf(
     recordByJob.set(one.job, known ? merged(known, one, nowMs) : one)
   }
   const hasFailed = (member: string) => roster.view(member)?.status === 'dead'
-  const view = { nowMs, wallOffsetMs: clock.wallOffset(), hasFailed }
+  const view = { nowMs, wallOffsetMs: clock.wallOffset(), hasFailed, isCutOff: isCutOff() }
   return [...recordByJob].map(([name, record]) => ({
     name,
     ...historyOf(record, view),

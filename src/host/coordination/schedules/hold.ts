@@ -31,8 +31,8 @@ export interface HoldParts {
   readonly write: (note: Note) => void
   /** Resolves when most replicas have the note, with their notes of the same run. */
   readonly exchange: (note: Note) => Promise<readonly Note[]>
-  /** Merges the notes in a database that all members share; undefined without one. */
-  readonly reread: () => Promise<unknown> | undefined
+  /** Resolves when a working storage has what was written. */
+  readonly flush: () => Promise<unknown> | undefined
 }
 
 /** A cut-off node looks for a quorum at this interval, so that a stall uses up no more of the note than it lasts. */
@@ -71,34 +71,27 @@ export class Hold implements Expiring {
     return this.#parts.clock.now() < this.#renewedMs + NOTE_MS
   }
 
-  /** Asks the replicas what has happened to the run. A runner behind a partition may have stored its end. */
+  /** Asks the replicas what has happened to the run. */
   async history(): Promise<RunStatus> {
-    const status = await this.#exchange()
-    const seemsCutOff = !status.isOver && status.starts > status.declined
-    const reread = seemsCutOff ? this.#parts.reread() : undefined
-    return reread === undefined ? status : reread.then(() => this.#exchange())
-  }
-
-  async #exchange(): Promise<RunStatus> {
     const notes = await this.#parts.exchange(this.#renewed())
     this.#note = notes.reduce(joined, this.#note)
     return this.#note
   }
 
-  /** Resolves when most replicas have counted a start here. The job may end this process with its first statement. */
+  /** Resolves when most replicas have counted a start here, and it is stored. The job may end this process with its first statement. */
   async countStart(): Promise<void> {
     const { histories, selfName } = this.#parts
     if (this.#note.starts > this.#note.declined) histories.recordLoss(this.#note)
     this.#isRunning = true
     this.#write({ starts: this.#note.starts + 1, runner: selfName })
     if (this.#parts.isLeaving()) this.leave()
-    await this.#exchange()
+    await Promise.all([this.history(), this.#parts.flush()])
   }
 
   /** Resolves when most replicas know that the job has not begun after the start that was counted here. */
   async decline(): Promise<void> {
     this.#write({ declined: this.#note.starts })
-    await this.#exchange()
+    await this.history()
   }
 
   /** This node begins to leave, so the end of its process will be no crash. */
@@ -110,7 +103,10 @@ export class Hold implements Expiring {
   /** Adds a start on this member to the history of the job. */
   record(token: number, basis?: string): EndRun {
     const { job, plannedMs, starts: attempt } = this.#note
-    return this.#parts.histories.ownRuns.begin(job, { plannedMs, attempt, token, basis })
+    const end = this.#parts.histories.ownRuns.begin(job, { plannedMs, attempt, token, basis })
+    // After a long full stop, only this record shows that the run was cut off.
+    void this.#parts.flush()
+    return end
   }
 
   /** Adds to the history that `noOverlap` has skipped this run. */

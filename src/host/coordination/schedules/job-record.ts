@@ -201,6 +201,8 @@ export interface Viewpoint {
   readonly nowMs: Millis
   readonly wallOffsetMs: Millis
   readonly hasFailed: (member: string) => boolean
+  /** A run that it has no news of may have ended behind a partition. */
+  readonly isCutOff?: boolean
 }
 
 /** Shows a run as lost also if no member that schedules its job is left to report that. */
@@ -208,7 +210,7 @@ export function historyOf(record: JobRecord, view: Viewpoint): JobHistory {
   const unixMs = (ms: Millis) => Math.round(ms + view.wallOffsetMs)
   const isLost = (run: Run) =>
     isSilent(run, view.nowMs) || (run.result === 'started' && view.hasFailed(run.member))
-  const runs = record.runs.map((run) => (isLost(run) ? lost(run) : run))
+  const runs = record.runs.map((run) => (!view.isCutOff && isLost(run) ? lost(run) : run))
   const shown = ({ member, plannedMs, startMs, forMs = 0, result, errorType }: Run): JobRun => ({
     member,
     plannedMs,

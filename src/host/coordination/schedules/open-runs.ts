@@ -17,6 +17,7 @@ import { Deadline } from '../../base/deadline.ts'
 import type { Part } from '../../base/part.ts'
 import { warnOnce } from '../../base/warning-limit.ts'
 import type { StoredRows } from '../../state/storage/stored-rows.ts'
+import type { Council } from '../council/council.ts'
 import type { TableHost } from '../hand-over/table.ts'
 import type { Tables } from '../hand-over/tables.ts'
 import { ASK_MS } from '../hand-over/times.ts'
@@ -56,7 +57,12 @@ export class OpenRuns implements Part {
   #isAsking = false
 
   /** `calls` is the budget that refuses further calls of `once`. */
-  constructor(tables: Tables, rows: StoredRows, calls: Budget, isCutOff: () => boolean) {
+  constructor(
+    tables: Tables,
+    rows: StoredRows,
+    calls: Budget,
+    council: Pick<Council, 'cause' | 'obstacle'>,
+  ) {
     const { clock, onRequest, selfName } = tables.host
     this.#host = tables.host
     this.#budget = calls.part()
@@ -66,17 +72,18 @@ export class OpenRuns implements Part {
     }
     this.table = new ScheduleTable(tables, rows, onLeave)
     this.#isStored = rows.isStored
-    this.histories = new Histories(tables.host, this.table)
+    const isCutOff = () => council.obstacle !== undefined
+    this.histories = new Histories({ isCutOff, ...tables.host }, this.table)
     this.#holdParts = {
       clock,
       selfName,
       histories: this.histories,
       holds: this.#holds,
       isLeaving: () => this.table.handOver.isLeaving,
-      isCutOff,
+      isCutOff: () => council.cause !== undefined,
       write: (note) => this.table.writeNote(note),
       exchange: (note) => this.#exchange(note),
-      reread: () => rows.reread?.(),
+      flush: () => rows.flush(),
     }
     onRequest(REQUEST, async ({ text }) => {
       const [note] = text === '' ? [] : readNotes(JSON.parse(text), clock.now())

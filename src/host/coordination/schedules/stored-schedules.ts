@@ -44,6 +44,10 @@ export class StoredSchedules {
       all: (nowMs) => this.#records.list(nowMs).map(historyRow),
       write: ({ record }, nowMs) => writeRecord(record, nowMs),
       merge: (written, atMs) => this.keepRecord(readRecord(written, atMs)),
+      ofJobKey: (key, nowMs) => {
+        const record = this.#records.get(key.slice(0, key.lastIndexOf(' ')), nowMs)
+        return record && historyRow(record)
+      },
       restored: () => this.#passOn(),
     })
     this.#noteChanged = rows.add<NoteRow>({

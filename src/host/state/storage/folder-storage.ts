@@ -6,6 +6,7 @@
 import { type Book, holdsAll, type KeptRecord } from '../../../core/index.ts'
 import type { DiskDamage, DiskReport } from '../../reports/activity/sources.ts'
 import { damageText, type OpenedDisk } from './disk.ts'
+import { Flushes } from './flushes.ts'
 import { Persistence } from './persistence.ts'
 import {
   absorb,
@@ -23,6 +24,7 @@ export class FolderStorage implements Storage {
   readonly #parts: StorageParts
   readonly #opened: OpenedDisk
   readonly #persistence: Persistence
+  readonly #flushes: Flushes
   readonly #counts = noCounts()
   #damage: DiskDamage | undefined
   #hasFoundValues = false
@@ -42,7 +44,10 @@ export class FolderStorage implements Storage {
       isHeld: !this.isComplete,
       onLife: (generation) => commands.tell({ kind: 'life', generation }),
     })
-    if (this.isKeeping) rows.onChange = () => clock.soon(() => this.#keepRows())
+    this.#flushes = new Flushes(clock, () => this.#write())
+    if (!this.isKeeping) return
+    rows.onChange = () => clock.soon(() => this.#keepRows())
+    rows.onFlush = () => this.#flushes.prompt()
   }
 
   begin(): void {
@@ -83,6 +88,10 @@ export class FolderStorage implements Storage {
 
   settled(): Promise<void> | undefined {
     if (this.#opened.durability !== 'fsync' && this.#parts.hasPeers()) return undefined
+    return this.#write()
+  }
+
+  #write(): Promise<void> | undefined {
     this.#keepRows()
     return this.#persistence.written()
   }
@@ -94,6 +103,8 @@ export class FolderStorage implements Storage {
   async close() {
     this.#keepRows()
     this.#parts.rows.onChange = undefined
+    this.#parts.rows.onFlush = undefined
+    this.#flushes.stop()
     const failure = await this.#persistence.close()
     return this.#parts.hasPeers() ? undefined : failure
   }

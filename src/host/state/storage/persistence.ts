@@ -15,6 +15,7 @@ import {
   type WriteQueueOptions,
 } from '../../../core/index.ts'
 import type { Logger } from '../../api/node-api.ts'
+import { deferred } from '../../base/async/waiting.ts'
 import type { Alarm, Clock } from '../../base/clock.ts'
 import { codeOf, messageOf } from '../../base/thrown.ts'
 import { type Disk, diskAdvice, HANGING } from './disk.ts'
@@ -51,6 +52,8 @@ export class Persistence {
   readonly #queue: WriteQueue
   readonly #alarm: Alarm
   readonly #hangingAlarm: Alarm
+  /** Ends the wait of `close`. */
+  readonly #givenUp = deferred()
   #alarmAtMs = Number.POSITIVE_INFINITY
   #isHeld: boolean
   #ofNextJob: Waiters | undefined
@@ -73,6 +76,7 @@ export class Persistence {
     this.#hangingAlarm = parts.clock.alarm(() => {
       const cause = new Error(`the disk has not answered for ${HANGING_MS / 1000} s`)
       this.#reportFailure(cause, HANGING)
+      if (this.#isClosed) this.#givenUp.resolve()
     })
   }
 
@@ -109,16 +113,22 @@ export class Persistence {
     return this.#ofNextJob.promise
   }
 
-  /** Writes the remaining records, then releases the disk. Resolves with the failure if they are lost. */
+  /** Writes the remaining records, then releases the disk. Resolves with the failure if they are lost, or the disk hangs. */
   async close(): Promise<HearsayError | undefined> {
     if (this.#isClosed) return undefined
     this.#isClosed = true
     this.#alarm.clear()
+    if (this.failureCode === HANGING && this.#running !== undefined) this.#givenUp.resolve()
+    await Promise.race([this.#finish(), this.#givenUp.promise])
+    return this.#failure
+  }
+
+  async #finish(): Promise<void> {
     await this.#running
     if (this.#queue.deadline < Number.POSITIVE_INFINITY) this.#runDue(Number.POSITIVE_INFINITY)
     await this.#running
-    await this.#parts.disk.close()
-    return this.#failure
+    this.#hangingAlarm.set(this.#parts.clock.now() + HANGING_MS)
+    await this.#parts.disk.close().finally(() => this.#hangingAlarm.clear())
   }
 
   #hurry(): void {

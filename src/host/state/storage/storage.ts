@@ -41,6 +41,11 @@ export interface Storage {
    * `HEARSAY_DISK_FAILED`. Undefined if there is nothing to wait for.
    */
   settled(): Promise<void> | undefined
+  /**
+   * The wait of a write that need not be `settled`, for a database that works. It never rejects, and ends within about
+   * a second. Without `isUrgent`, the write goes with the next group.
+   */
+  confirmed?(isUrgent: boolean): Promise<unknown> | undefined
   /** A member has changed, or its marks. */
   memberSeen?(member: MemberView): void
   keysChanged?(keyring: readonly Uint8Array[]): void

@@ -12,6 +12,7 @@ import {
 } from '../../../core/index.ts'
 import type { LogEnd, StateStore, StoredLog } from '../../api/store-api.ts'
 import { wait } from '../../base/async/waiting.ts'
+import type { Clock } from '../../base/clock.ts'
 import { messageOf } from '../../base/thrown.ts'
 import { type Disk, STORE_FAILED } from './disk.ts'
 import { absorb, type StorageParts, sharedBook } from './storage.ts'
@@ -42,11 +43,11 @@ export class StoreDisk implements Disk {
 
   /** Merges the logs of all other writers into this node. Resolves with the error for a log that cannot be read. */
   async load(): Promise<HearsayError | undefined> {
-    const logs = await this.#call(this.#store.read(this.#parts.config.label, this.#own?.id ?? ''))
+    const { clock, config } = this.#parts
+    const logs = await answerOf(clock, this.#store.read(config.label, this.#own?.id ?? ''))
     const merged: LogEnd[] = []
     const unreadable: StoredLog[] = []
     for (const log of logs) {
-      const { clock } = this.#parts
       const { id, parts, bytes } = log
       const found = recover(bytes)
       if (found.kind !== 'sound' || found.lostBytes > 0) unreadable.push(log)
@@ -71,7 +72,7 @@ export class StoreDisk implements Disk {
     this.#isFresh = false
     if (kind === 'append' && own !== undefined) {
       const end = { id: own.id, parts: own.parts + 1 }
-      this.#yields = !(await this.#call(this.#store.append(config.label, { ...end, bytes })))
+      this.#yields = !(await answerOf(clock, this.#store.append(config.label, { ...end, bytes })))
       if (!this.#yields) this.#own = end
       else await this.run({ kind: 'replace', bytes: sharedBook(this.#parts).file(0) })
       return
@@ -79,7 +80,7 @@ export class StoreDisk implements Disk {
     const end = { id: clock.seed().toString(36), parts: 1 }
     const merged = this.#yields ? [] : [...this.#merged, ...(own ? [own] : [])]
     this.#yields = false
-    await this.#call(this.#store.begin(config.label, { ...end, bytes }, merged))
+    await answerOf(clock, this.#store.begin(config.label, { ...end, bytes }, merged))
     this.#merged = []
     this.#own = end
   }
@@ -105,17 +106,18 @@ export class StoreDisk implements Disk {
           ]
     return new HearsayError('HEARSAY_DATA_DIR', `the log ${id} in state.store ${text}`, { reason })
   }
+}
 
-  async #call<T>(answer: Promise<T>): Promise<T> {
-    try {
-      return await wait<T>({
-        clock: this.#parts.clock,
-        waiting: { timeoutMs: CALL_MS },
-        what: 'the answer of the database',
-        begin: ({ resolve, reject }) => void answer.then(resolve, reject),
-      })
-    } catch (cause) {
-      throw Object.assign(new Error(messageOf(cause)), { code: STORE_FAILED })
-    }
+/** Limits the wait for a call to the database, and gives its failures one code. */
+export async function answerOf<T>(clock: Clock, answer: Promise<T>): Promise<T> {
+  try {
+    return await wait<T>({
+      clock,
+      waiting: { timeoutMs: CALL_MS },
+      what: 'the answer of the database',
+      begin: ({ resolve, reject }) => void answer.then(resolve, reject),
+    })
+  } catch (cause) {
+    throw Object.assign(new Error(messageOf(cause)), { code: STORE_FAILED })
   }
 }

@@ -1,5 +1,6 @@
 // Keeps the state of a cluster in a database. One member writes for all (store-writers.ts), so the load does not grow with
-// their number. It has the shared values like any member, and the others send it their changed rows.
+// their number. It has the shared values like any member. The others send it their changed rows, and ask it to confirm
+// their writes (flushes.ts).
 //
 // Invariant: a changed row stays noted at its member until the writer has confirmed that the database has it. And a node is
 // complete only if it has read the database, or has caught up with a member that is complete.
@@ -11,6 +12,7 @@ import {
   type KeptRecord,
   MARK,
   type MemberView,
+  SHARED_CHANNEL,
 } from '../../../core/index.ts'
 import type { NodeMessages } from '../../api/messages-api.ts'
 import type { StateStore } from '../../api/store-api.ts'
@@ -21,14 +23,14 @@ import { messageOf } from '../../base/thrown.ts'
 import { warnEachMinute } from '../../base/warning-limit.ts'
 import type { DiskReport } from '../../reports/activity/sources.ts'
 import { diskAdvice, STORE_FAILED } from './disk.ts'
+import { Flushes, GROUP_MS } from './flushes.ts'
 import { Persistence } from './persistence.ts'
 import { countersOf, noCounts, type Storage, type StorageParts, sharedBook } from './storage.ts'
 import { StoreDisk } from './store-disk.ts'
+import { StorePosts } from './store-posts.ts'
 import { StoreWriters } from './store-writers.ts'
 
 const REQUEST = 'hearsay:store'
-/** The changes of this time share one statement. */
-const GROUP_MS = 250
 const ROWS_MAX = 2000
 /** A writer that gives no answer in this time may have been replaced. */
 const ASK_MS = 2000
@@ -63,7 +65,8 @@ export class StoreStorage implements Storage {
   readonly #counts = noCounts()
   readonly #pauses: WaitGroup
   readonly #election: Deadline
-  readonly #nextFlush: Deadline
+  readonly #flushes: Flushes
+  readonly #posts: StorePosts
   readonly #nextReview: Deadline
   /** Present while this node is the writer. */
   #log: { readonly disk: StoreDisk; readonly persistence: Persistence } | undefined
@@ -74,9 +77,6 @@ export class StoreStorage implements Storage {
   #flushed: Reach | undefined
   #isLeaving = false
   #hasGivenUp = false
-  #running: Promise<void> | undefined
-  #waiting: Promise<void> | undefined
-  #rereading: Promise<unknown> | undefined
 
   constructor(parts: StoreStorageParts) {
     const { clock, rows } = parts
@@ -84,10 +84,12 @@ export class StoreStorage implements Storage {
     this.#writers = new StoreWriters(parts.config.name)
     this.#pauses = new WaitGroup(clock)
     this.#election = new Deadline(clock, () => this.#elect())
-    this.#nextFlush = new Deadline(clock, () => this.#flushRows())
+    this.#flushes = new Flushes(clock, (isUrgent) => this.#flush(isUrgent))
+    this.#posts = new StorePosts(parts, parts.store, () => this.#log !== undefined)
     this.#nextReview = new Deadline(clock, () => void this.#review())
-    rows.onChange = () => this.#nextFlush.by(clock.now() + GROUP_MS)
-    rows.reread = () => this.#reread()
+    rows.onChange = () => this.#planRows()
+    rows.onFlush = () => this.confirmed(true)
+    rows.onPost = (changes) => this.#posts.send(changes)
     parts.onRequest(REQUEST, ({ from, text }) => this.#answer(from, text))
   }
 
@@ -107,6 +109,7 @@ export class StoreStorage implements Storage {
     this.lateText = undefined
     if (!hasPeers()) rows.resumeAfterFullStop()
     this.isComplete = true
+    this.#planRows()
     commands.tell({ kind: 'add-marks', marks: MARK.hasStore })
     // Members that start together see each other's marks meanwhile.
     this.#election.by(clock.now() + GROUP_MS)
@@ -116,10 +119,7 @@ export class StoreStorage implements Storage {
   async #takeFromMember(): Promise<boolean> {
     const { others } = this.#writers
     const name = others[this.#parts.clock.seed() % others.length]
-    return name !== undefined && (await this.#catchUp(name))
-  }
-
-  async #catchUp(name: string): Promise<boolean> {
+    if (name === undefined) return false
     const sync = { kind: 'state-sync', peers: { name }, timeoutMs: ASK_MS } as const
     return (await this.#parts.commands.ask(sync, 'synced')).synced > 0
   }
@@ -140,6 +140,7 @@ export class StoreStorage implements Storage {
   // ---- the writer -------------------------------------------------------------------------
 
   memberSeen(member: MemberView): void {
+    this.#posts.memberSeen(member)
     // A leaving node becomes the writer only for changes of its own.
     if (this.#writers.note(member) && this.isComplete && !this.#isLeaving)
       this.#election.by(this.#parts.clock.now() + PAUSE_MS_MIN)
@@ -189,21 +190,29 @@ export class StoreStorage implements Storage {
 
   /** Resolves with nothing once the database has what the member has sent and written, or with the failure. */
   async #answer(from: string, text: string) {
-    const { machine, rows } = this.#parts
+    const { rows } = this.#parts
     const { generation, version, isUrgent, sent } = fieldsOf(JSON.parse(text))
-    const isSeen = () => machine.state.seen(from, numberOf(generation, 0)) >= numberOf(version, 0)
+    const reach = { generation: numberOf(generation, 0), version: numberOf(version, 0) }
     if (this.#elect() === undefined) return { isRefused: true }
     for (const row of listOf(sent, ROWS_MAX)) {
       const [table, written] = listOf(row, 2)
       rows.receive([textOf(table), written])
     }
-    if (!isSeen() && !(await this.#catchUp(from))) return { isRefused: true }
+    if (!(await this.#receives(from, reach))) return { isRefused: true }
     const persistence = this.#elect()
     if (persistence === undefined) return { isRefused: true }
     return await this.#write(persistence, isUrgent === true).then(
       () => ({}),
       (error) => ({ failure: messageOf(error) }),
     )
+  }
+
+  async #receives(name: string, reach: Reach): Promise<boolean> {
+    const { commands, machine } = this.#parts
+    if (machine.state.seen(name, reach.generation) >= reach.version) return true
+    const mark = { name, channel: SHARED_CHANNEL, ...reach }
+    const command = { kind: 'state-await', mark, from: name, timeoutMs: ASK_MS } as const
+    return (await commands.outcome(command)).kind === 'ok'
   }
 
   async #write(persistence: Persistence, isUrgent: boolean): Promise<void> {
@@ -221,53 +230,28 @@ export class StoreStorage implements Storage {
 
   // ---- all members ------------------------------------------------------------------------
 
-  /** Goes on without a database that fails or is slow. Calls at the same time share one read. */
-  #reread(): Promise<unknown> {
-    const { clock, store } = this.#parts
-    this.#rereading ??= new StoreDisk(this.#parts, store)
-      .load()
-      .catch(() => {})
-      .finally(() => (this.#rereading = undefined))
-    return waitAtMost(clock, { timeoutMs: ASK_MS }, this.#rereading)
-  }
-
   settled(): Promise<void> | undefined {
     const { durability, hasPeers } = this.#parts
-    if (durability !== 'fsync' && hasPeers()) return undefined
-    // A flush that has begun may lack the caller's change.
-    this.#waiting ??= Promise.allSettled([this.#running]).then(() => {
-      this.#waiting = undefined
-      return this.#begin(true)
-    })
-    return this.#waiting
+    return durability !== 'fsync' && hasPeers() ? undefined : this.#flushes.done()
+  }
+
+  confirmed(isUrgent: boolean): Promise<unknown> | undefined {
+    return this.isComplete ? this.#flushes.prompt(isUrgent) : undefined
   }
 
   handOver(): boolean {
     if (!this.#isLeaving) this.#flushed = undefined
     this.#isLeaving = true
-    const isStored = this.#flushed === this.#reach && !this.#parts.rows.hasChanges
-    if (!this.isComplete || this.#hasGivenUp || (isStored && this.#running === undefined))
-      return true
+    if (!this.isComplete || this.#hasGivenUp) return true
+    if (this.#flushes.isBusy) return false
+    if (this.#flushed === this.#reach && !this.#parts.rows.hasChanges) return true
     // Other members keep the state while the database is down, and `close` reports it if none does.
-    if (this.#running === undefined) this.#begin(true).catch(() => (this.#hasGivenUp = true))
+    this.#flushes.done().catch(() => (this.#hasGivenUp = true))
     return false
   }
 
-  #flushRows(): void {
-    const { clock, rows } = this.#parts
-    if (!rows.hasChanges) return
-    if (!this.isComplete || this.#running !== undefined)
-      return this.#nextFlush.by(clock.now() + GROUP_MS)
-    // The writer logs the failure of the database.
-    this.#begin(false).catch(() => this.#nextFlush.by(clock.now() + PAUSE_MS_MAX))
-  }
-
-  #begin(isUrgent: boolean): Promise<void> {
-    const running = this.#flush(isUrgent).finally(() => {
-      if (this.#running === running) this.#running = undefined
-    })
-    this.#running = running
-    return running
+  #planRows(): void {
+    if (this.isComplete && this.#parts.rows.hasChanges) this.#flushes.plan()
   }
 
   /** Resolves when the database has the writes and rows that this node has now. */
@@ -287,14 +271,15 @@ export class StoreStorage implements Storage {
       if (problem === undefined && left <= 0) break
     }
     if (isUrgent) this.#flushed = reach
+    this.#planRows()
   }
 
   /** Sends the next rows to the writer. Resolves with the problem if another try may help. */
   async #send({ generation, version }: Reach, isUrgent: boolean): Promise<string | undefined> {
     const { request, rows } = this.#parts
     const [writer, changes] = [this.#writers.first, rows.take(ROWS_MAX)]
-    const reach = { generation, version: isUrgent ? version : 0 }
-    const payload = JSON.stringify({ ...reach, isUrgent, sent: changes.map(rows.sentRowOf) })
+    const sent = changes.map(rows.sentRowOf)
+    const payload = JSON.stringify({ generation, version, isUrgent, sent })
     const { failure, isRefused } = await request(writer, REQUEST, payload, {
       timeoutMs: ASK_MS,
     }).then(
@@ -314,7 +299,7 @@ export class StoreStorage implements Storage {
     this.isComplete = false
     this.#log = undefined
     rows.onChange = undefined
-    for (const deadline of [this.#election, this.#nextFlush, this.#nextReview]) deadline.stop()
+    for (const part of [this.#election, this.#flushes, this.#nextReview, this.#posts]) part.stop()
     this.#pauses.end(new HearsayError('HEARSAY_CLOSED', 'this node has ended'))
     if (persistence === undefined) return undefined
     persistence.keep(rows.take().map(rows.recordOf))

@@ -16,6 +16,8 @@ export interface RowTable<Row extends StoredRow> {
   write(row: Row, nowMs: Millis): unknown
   /** Merges what `write` made at that time. Repeating that must change nothing. Throws if the value is no row. */
   readonly merge: (written: unknown, atMs: Millis) => void
+  /** The row that must travel with the end of this job key. */
+  readonly ofJobKey?: (key: string, nowMs: Millis) => Row | undefined
   /** Called after the rows of a file have been merged. */
   readonly restored?: () => void
   /** Called if this node starts alone, and when it helps to found the first council. */
@@ -33,8 +35,9 @@ const PURGE_EVERY = 100_000
 export class StoredRows {
   /** Set while changes are wanted. Called for the first one after each `take`. */
   onChange: (() => void) | undefined
-  /** Set if members share their storage. Merges what the others have stored, also those behind a partition. */
-  reread: (() => Promise<unknown>) | undefined
+  onFlush: (() => Promise<unknown> | undefined) | undefined
+  /** Set if members share their storage. */
+  onPost: ((changes: readonly Change[]) => void) | undefined
   readonly #clock: Clock
   readonly #tableByName = new Map<string, RowTable<StoredRow>>()
   readonly #changeByKey = new Map<string, Change>()
@@ -65,6 +68,24 @@ export class StoredRows {
       if (size === 1) this.onChange()
       if (size % PURGE_EVERY === 0) this.#purge()
     }
+  }
+
+  /**
+   * Stores the changes of this member at once. Resolves when they are stored, after a failure, or after a second.
+   * Undefined without storage, and while it fails or is behind.
+   */
+  flush(): Promise<unknown> | undefined {
+    return this.onFlush?.()
+  }
+
+  /** Shows the end of a job to the members behind a partition, if all share a database (store-posts.ts). */
+  post(tableName: string, end: StoredRow): void {
+    this.onPost?.(
+      [...this.#tableByName.values()].flatMap((table): Change[] => {
+        const row = table.name === tableName ? end : table.ofJobKey?.(end.key, this.#clock.now())
+        return row ? [[table, row]] : []
+      }),
+    )
   }
 
   /** Removes up to so many changes, the oldest first. */

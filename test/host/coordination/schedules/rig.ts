@@ -62,13 +62,13 @@ export async function historyRig(plan: SimClusterOptions, options: ScheduleOptio
     return node
   }
   /** Rings the schedulers of these members, and lets the run begin. */
-  const tick = async (day: number, what: Work = {}, nodes = cluster.nodes) => {
+  const tick = async (day: number, what: Work = {}, nodes = cluster.nodes, forMs = 500) => {
     workByPlannedMs.set(plannedMsOf(day), what)
     for (const node of nodes)
       void tickByNode
         .get(node)?.(tickOf(day))
         .catch(() => {})
-    await cluster.run(500)
+    await cluster.run(forMs)
   }
   const read = (node = cluster.nodes[0] as Node, name = 'report') =>
     cluster.complete(jobHistory(node, name))

@@ -242,3 +242,15 @@ describe('the end', () => {
     expect([last(), disk.jobs.length]).toEqual(['kept', 2])
   })
 })
+
+test.each([0, 40_000])('a close that comes %i ms after the disk began to hang ends', async (ms) => {
+  const { clock, disk, persistence } = setUp('async', () => false)
+  persistence.keep([write(1)])
+  clock.run(10 + ms)
+  const closed = persistence.close()
+  clock.run(Math.max(0, 30_000 - ms))
+  expect(await closed).toMatchObject({ message: expect.stringContaining('has not answered') })
+  await disk.end()
+  await disk.end()
+  expect(disk.isClosed).toBe(true)
+})

@@ -1,8 +1,13 @@
 // A cluster with `state.store` loses nothing in a full stop, and goes on while the database is down.
 
-import { describe, expect, onTestFinished, test } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import type { Node, StateOptions } from '../../../../src/host/api/node-api.ts'
-import { type SimCluster, simCluster, virtualStore } from '../../../../src/testing/index.ts'
+import {
+  type SimCluster,
+  simCluster,
+  type VirtualStore,
+  virtualStore,
+} from '../../../../src/testing/index.ts'
 
 import { scheduledRig } from '../../coordination/schedules/rig.ts'
 
@@ -12,7 +17,7 @@ async function stored(nodes: number, state: Pick<StateOptions, 'durability'> = {
   const store = virtualStore()
   const options = { logger: false, state: { ...state, store } } as const
   const cluster = await simCluster({ nodes, options })
-  onTestFinished(() => cluster.close())
+  onTestFinished(() => cluster.complete(cluster.close()))
   let starts = 0
   const start = () => cluster.start(`later-${++starts}`, options)
   const restart = async () => {
@@ -23,6 +28,20 @@ async function stored(nodes: number, state: Pick<StateOptions, 'durability'> = {
     return node
   }
   return { cluster, restart, start, store }
+}
+
+/** From now on, each write takes this time. */
+function slowDown(cluster: SimCluster, store: VirtualStore, ms: number): () => void {
+  const { append } = store
+  store.append = (...given) =>
+    new Promise((done) => cluster.after(ms, () => done(append(...given))))
+  return () => void Object.assign(store, { append })
+}
+
+async function msOf(cluster: SimCluster, call: () => Promise<unknown>): Promise<number> {
+  const { nowMs } = cluster
+  await cluster.complete(call())
+  return cluster.nowMs - nowMs
 }
 
 const flagsAt = (cluster: SimCluster, name: string) => cluster.node(name).state.map('flags')
@@ -53,18 +72,44 @@ describe('after a full stop', () => {
     },
   )
 
-  test.each([
-    ['a single member', 1, 'async'],
-    ['fsync', 4, 'fsync'],
-  ] as const)('%s has each write and job that has resolved', async (_, nodes, durability) => {
-    for (let at = 1; at <= nodes; at++) {
-      const { cluster, restart } = await stored(nodes, { durability })
-      await cluster.complete(flagsAt(cluster, `n${at}`).set('sale', true))
-      await cluster.complete(cluster.node(`n${at}`).claim('webhook', DAY))
-      const node = await restart()
-      expect(node.state.map('flags').get('sale')).toBe(true)
-      expect(await cluster.complete(node.claim('webhook', DAY))).toBe(false)
-    }
+  /** Each makes a call, and then shows at another node that it has lasted. */
+  const CALLS: Record<string, [(node: Node) => Promise<unknown>, (node: Node) => unknown]> = {
+    set: [(node) => node.state.map('m').set('k', 1), (node) => node.state.map('m').has('k')],
+    update: [
+      (node) => node.state.map('m').update('k', () => 1),
+      (node) => node.state.map('m').has('k'),
+    ],
+    delete: [
+      (node) => node.state.map('flags').delete('old'),
+      (node) => !node.state.map('flags').has('old'),
+    ],
+    add: [(node) => node.state.counter('c').add(), (node) => node.state.counter('c').value === 1],
+    claim: [(node) => node.claim('k', DAY), async (node) => !(await node.claim('k', DAY))],
+    once: [
+      (node) => node.once('k', () => {}, DAY),
+      async (node) => !(await node.once('k', () => {}, DAY)).ran,
+    ],
+  }
+
+  describe.each([
+    [1, 'async'],
+    [3, 'async'],
+    [3, 'fsync'],
+  ] as const)('of %i members with %s', (nodes, durability) => {
+    test.each(Object.entries(CALLS))(
+      'a %s that has just resolved has lasted',
+      async (_, [call, hasLasted]) => {
+        for (let at = 1; at <= nodes; at++) {
+          const { cluster, restart, store } = await stored(nodes, { durability })
+          await cluster.complete(flagsAt(cluster, 'n1').set('old', true))
+          await cluster.run(3000)
+          slowDown(cluster, store, 100)
+          await cluster.complete(call(cluster.node(`n${at}`)))
+          const node = await restart()
+          expect(await cluster.complete(Promise.resolve(hasLasted(node)))).toBe(true)
+        }
+      },
+    )
   })
 
   test('no leave rejects if a member becomes the writer just before its end', async () => {
@@ -174,37 +219,141 @@ describe('while the database is down', () => {
   })
 })
 
+describe('beside a database in trouble', () => {
+  const writeMany = async (node: Node) => {
+    for (let at = 0; at < 20; at++) {
+      await node.state.map('flags').set('sale', at)
+      await node.claim(`${node.name} ${at}`, DAY)
+    }
+  }
+
+  test.each(['n1', 'n2', 'n3'])(
+    '%s waits one second in all while it is slow, and waits again once it has recovered',
+    async (name) => {
+      const { cluster, restart, store } = await stored(3)
+      await cluster.run(3000)
+      const recover = slowDown(cluster, store, 5000)
+      expect(await msOf(cluster, () => writeMany(cluster.node(name)))).toBeLessThan(1500)
+      recover()
+      await cluster.run(7000)
+      await cluster.complete(flagsAt(cluster, name).set('sale', 'last'))
+      expect((await restart()).state.map('flags').get('sale')).toBe('last')
+    },
+  )
+
+  test.each(['n1', 'n2', 'n3'])(
+    '%s does not wait while it is down, and waits again once it is back',
+    async (name) => {
+      const { cluster, restart, store } = await stored(3)
+      await cluster.run(3000)
+      store.isDown = true
+      expect(await msOf(cluster, () => writeMany(cluster.node(name)))).toBeLessThan(500)
+      store.isDown = false
+      await cluster.run(3000)
+      await cluster.complete(flagsAt(cluster, name).set('sale', 'last'))
+      expect((await restart()).state.map('flags').get('sale')).toBe('last')
+    },
+  )
+
+  test('locks, messages, a short claim and a write with acks: 1 wait for nothing', async () => {
+    const { cluster, store } = await stored(3)
+    await cluster.run(3000)
+    slowDown(cluster, store, 5000)
+    const node = cluster.node('n1')
+    const calls = async () => {
+      void node.state.map('flags').set('other', true)
+      await node.state.map('flags').set('sale', true, { acks: 1 })
+      await node.lock('stock', () => node.broadcast('news', 'text'))
+      expect(await node.claim('short', { ttlMs: 500 })).toBe(true)
+    }
+    expect(await msOf(cluster, calls)).toBeLessThan(200)
+  })
+
+  test('a claim of one second does not outlast its time', async () => {
+    const { cluster, store } = await stored(3)
+    await cluster.run(3000)
+    slowDown(cluster, store, 5000)
+    expect(await cluster.complete(cluster.node('n1').claim('k', { ttlMs: 1000 }))).toBe(true)
+  })
+})
+
+describe('a job that ends behind a partition', () => {
+  test.each([
+    ['waits for it', 0, true],
+    ['comes after its lease', 60_000, false],
+  ])(
+    'is not repeated by a call that %s, and no member reads all logs',
+    async (_, afterMs, wait) => {
+      for (const name of ['n1', 'n2', 'n3']) {
+        const { cluster, store } = await stored(3)
+        const runners: string[] = []
+        const run = (node: Node) => {
+          const job = () =>
+            new Promise((done) => cluster.after(15_000, () => done(runners.push(node.name))))
+          return node.once('invoices', job, { ...DAY, wait })
+        }
+        await cluster.run(15_000)
+        void run(cluster.node(name))
+        await cluster.run(1000)
+        cluster.partition([name])
+        await cluster.run(afterMs)
+        const outcome = run(cluster.node(name === 'n1' ? 'n2' : 'n1'))
+        await cluster.run(25_000)
+        const read = vi.spyOn(store, 'read')
+        expect(await cluster.complete(outcome)).toEqual({ ran: false, by: name })
+        await cluster.run(30_000)
+        expect([runners, read.mock.calls]).toEqual([[name], []])
+      }
+    },
+  )
+})
+
 describe('the database', () => {
   test('gets nothing more from a virtual node that is killed', async () => {
     const { cluster, store } = await stored(2)
     await cluster.run(1000)
-    await flagsAt(cluster, 'n1').set('sale', true)
+    await flagsAt(cluster, 'n1').set('sale', true, { acks: 1 })
     const { bytes } = store
     for (const name of cluster.names) cluster.kill(name)
     await cluster.run(1000)
     expect(store.bytes).toBe(bytes)
   })
 
-  async function callsAmong(nodes: number): Promise<number> {
+  /** The statements of five seconds, in which each member makes 100 calls. A statement takes `ms`. */
+  async function callsAmong(nodes: number, call: (node: Node, turn: number) => unknown, ms = 0) {
     const { cluster, store } = await stored(nodes)
     await cluster.run(15_000)
-    const before = store.calls
-    for (let turn = 0; turn < 50; turn++) {
-      for (const node of cluster.nodes) {
-        void node.state.counter('views').add()
-        if (turn % 10 === 0) void node.claim(`${node.name} ${turn}`, DAY)
-      }
-      await cluster.run(100)
+    slowDown(cluster, store, ms)
+    let before = 0
+    for (let turn = -40; turn < 100; turn++) {
+      if (turn === 0) before = store.calls
+      for (const node of cluster.nodes) call(node, turn)
+      await cluster.run(50)
     }
     return store.calls - before
   }
 
-  test.each([3, 10])(
-    'gets at most five statements a second from %i busy members',
-    async (nodes) => {
-      expect(await callsAmong(nodes)).toBeLessThanOrEqual(25)
-    },
-  )
+  describe.each([3, 10])('of %i busy members', (nodes) => {
+    test('gets at most five statements a second for a hot counter', async () => {
+      const add = async (node: Node) =>
+        await node.state
+          .counter('views')
+          .add()
+          .catch(() => {})
+      expect(await callsAmong(nodes, add)).toBeLessThanOrEqual(25)
+    })
+
+    test('gets at most five a second for writes that no caller awaits', async () => {
+      const set = (node: Node, turn: number) => void node.state.map('seen').set(node.name, turn)
+      expect(await callsAmong(nodes, set)).toBeLessThanOrEqual(25)
+    })
+
+    test('gets one statement at a time for calls that wait', async () => {
+      const claim = (node: Node, turn: number) =>
+        node.claim(`${node.name} ${turn}`, DAY).catch(() => {})
+      expect(await callsAmong(nodes, claim, 100)).toBeLessThanOrEqual(50)
+    })
+  })
 
   test('does not grow with deployments, and is left alone by an idle cluster', async () => {
     const { cluster, start, store } = await stored(2)
@@ -222,11 +371,10 @@ describe('the database', () => {
 })
 
 describe('a scheduled job', () => {
-  async function restarted(tookMs: number, downMs: number) {
+  async function restarted(tookMs: number, downMs: number, afterMs: number) {
     const options = { logger: false, state: { store: virtualStore() } } as const
     const rig = await scheduledRig({ nodes: 2, options }, { takeOver: true })
-    await rig.tick(1, { tookMs })
-    await rig.cluster.run(2000)
+    await rig.tick(1, { tookMs }, rig.cluster.nodes, afterMs)
     for (const node of rig.cluster.nodes) rig.kill(node)
     await rig.cluster.run(downMs)
     rig.schedule(rig.cluster.start('next', options))
@@ -237,7 +385,7 @@ describe('a scheduled job', () => {
   test.each([10_000, 3_600_000])(
     'that a full stop of %i ms has cut off runs again',
     async (downMs) => {
-      const { read, runs } = await restarted(30_000, downMs)
+      const { read, runs } = await restarted(30_000, downMs, 30)
       expect(runs.map(({ result }) => result)).toEqual(['started', 'succeeded'])
       expect(await read()).toMatchObject({ last: { member: 'next', result: 'succeeded' } })
     },
@@ -259,6 +407,21 @@ describe('a scheduled job', () => {
     expect(await endedBehindPartition(seed, false)).toEqual(['succeeded'])
   })
 
+  test.each([1, 2, 3])(
+    'is not shown as lost on either side of a partition (seed %i)',
+    async (seed) => {
+      for (const isRunnerAlone of [true, false]) {
+        const options = { logger: false, state: { store: virtualStore() } } as const
+        const { cluster, read, runner, tick } = await scheduledRig({ nodes: 3, seed, options })
+        await tick(1, { tookMs: 3000 })
+        const other = cluster.nodes.find((node) => node !== runner()) as Node
+        cluster.partition([isRunnerAlone ? runner().name : other.name])
+        await cluster.run(40_000)
+        expect((await read(other))?.last?.result).toMatch(/started|succeeded/)
+      }
+    },
+  )
+
   test('that may have been cut off runs again while the database is down', async () => {
     expect(await endedBehindPartition(1, true)).toEqual(['succeeded', 'succeeded'])
   })
@@ -266,7 +429,7 @@ describe('a scheduled job', () => {
   test.each([10_000, 86_400_000])(
     'that has finished does not after %i ms, and keeps its history',
     async (downMs) => {
-      const { read, runs } = await restarted(100, downMs)
+      const { read, runs } = await restarted(100, downMs, 150)
       expect(runs).toHaveLength(1)
       expect(await read()).toMatchObject({ last: { member: runs[0]?.member, result: 'succeeded' } })
     },

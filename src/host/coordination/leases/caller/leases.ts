@@ -22,6 +22,7 @@ import type { EarlierWrites } from '../../../messaging/messages/earlier-writes.t
 import { JOIN_MS } from '../../../messaging/messages/join-gate.ts'
 import { type NodeLimits, tableBudget, whyFull } from '../../../network/links/limits.ts'
 import type { Faults } from '../../../reports/faults/faults.ts'
+import type { StoredRows } from '../../../state/storage/stored-rows.ts'
 import type { Council } from '../../council/council.ts'
 import type { Tokens } from '../../council/tokens.ts'
 import type { TableHost } from '../../hand-over/table.ts'
@@ -49,7 +50,7 @@ import {
   withReason,
   withTitle,
 } from './misses.ts'
-import { Reports, type Stored } from './reports.ts'
+import { Reports } from './reports.ts'
 import type { Run } from './run.ts'
 import { Stalls } from './stalls.ts'
 import { VoteQueue } from './vote-queue.ts'
@@ -65,7 +66,7 @@ const FIRST_TERM_MS = 1.5 * SETTLE_MS
 const WAITING_CALLS_MAX = 100_000
 
 export interface LeasesParts {
-  readonly stored: Stored
+  readonly rows: StoredRows
   readonly host: TableHost
   readonly council: Council
   readonly faults: Faults
@@ -136,7 +137,7 @@ export class Leases implements AttemptParts {
     this.client = new VoterClient(host, council, parts.traces, (requests) =>
       voter.answer(requests, host.selfName),
     )
-    this.reports = new Reports(this, parts.stored)
+    this.reports = new Reports(this, parts.rows)
     this.stalls = new Stalls(host, council)
     this.held = new HeldLeases(host.clock, this.budget)
     council.onChange(() => this.#followCouncil())

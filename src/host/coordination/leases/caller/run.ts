@@ -115,7 +115,8 @@ export class Run {
     voter.keepOwn(claim)
     for (const member of this.#open.recipients)
       if (!seats.includes(member)) client.send(member, { put: claim })
-    return reports.send(claim, () => this.#open.claim === claim && host.clock.now() < claim.untilMs)
+    const isWanted = () => this.#open.claim === claim && host.clock.now() < claim.untilMs
+    return reports.send(claim, isWanted, this.call.kind !== 'claim')
   }
 
   /** Takes the report of `finish` back. Of two ends of one run, the seats keep the earlier. */

@@ -7,6 +7,7 @@ import type { Tokens } from '../../council/tokens.ts'
 import { CLAIM_MS_MAX, readClaim, writeClaim } from '../protocol/claim-messages.ts'
 import type { Claim, Claims } from '../protocol/claims.ts'
 
+export const CLAIM_TABLE = 'claim'
 /** A token is stored when it has grown by a second of the clock, and the next start leaves that much out. */
 const TOKEN_STEP = 1_000_000
 
@@ -22,7 +23,7 @@ export interface StoredClaimsParts {
 export function storeClaims({ claims, clock, onRestored, rows, tokens }: StoredClaimsParts): void {
   let version = claims.version
   claims.onFinished = rows.add<Claim>({
-    name: 'claim',
+    name: CLAIM_TABLE,
     all: (nowMs) => claims.finished(nowMs),
     write: writeClaim,
     merge: (written, atMs) => claims.keep(readClaim(written, atMs), clock.now()),

@@ -94,6 +94,8 @@ export class Voter {
   keepOwn(claim: Claim): void {
     const { claims, host } = this.#parts
     if (!claims.isFull(host.clock.now(), OWN_SHARE)) this.#keep(claim, '')
+    // The caller waits until the storage has it.
+    else claims.onFinished?.(claim)
   }
 
   /** Checks the runs of a member that has left, or may be another process now. */
