@@ -159,12 +159,13 @@ export class Calls extends Rows<CallRow> {
 
   begin(name: string): EndCall {
     const timed = this.#timed
-    this.of(name)
     const startMs = this.#clock.now()
+    this.of(name, startMs)
     return (hasFailed) => {
       // The row of a long call may have given way meanwhile.
-      const row = this.of(name)
-      const ms = this.#clock.now() - startMs
+      const nowMs = this.#clock.now()
+      const row = this.of(name, nowMs)
+      const ms = nowMs - startMs
       addDuration(row, ms)
       timed.longestMs = Math.max(timed.longestMs, ms)
       if (!hasFailed) return
