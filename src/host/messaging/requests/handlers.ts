@@ -75,6 +75,7 @@ export interface Asked {
 }
 
 interface Registered {
+  readonly name: string
   readonly serve: (request: Asked) => boolean
   readonly isUrgent: boolean
   readonly inTurn: boolean
@@ -126,7 +127,7 @@ export class Handlers {
     const serve = this.#parts.bindContext?.(run) ?? run
     const inTurn = handler.inTurn === true
     const shedder = new LoadShedder()
-    const registered = { serve, inTurn, isUrgent: isUrgent(name), shedder, runs: 0, ends: 0 }
+    const registered = { name, serve, inTurn, isUrgent: isUrgent(name), shedder, runs: 0, ends: 0 }
     this.#registeredByName.set(name, registered)
     this.#onChange(name)
     return () => {
@@ -152,7 +153,8 @@ export class Handlers {
     const run = new RunSignal(clock, isTimed ? atMs + timeoutMs : undefined)
     const back = number === NO_ANSWER ? NOWHERE : sender.returnPath(from)
     return {
-      name,
+      // Maps find the very string of their key without comparing its characters.
+      name: this.#registeredByName.get(name)?.name ?? name,
       number,
       from,
       message,
