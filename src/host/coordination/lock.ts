@@ -72,7 +72,9 @@ export class Locks implements LockReads {
       if (lease.loss !== undefined) throw lease.loss
       return value
     } finally {
-      await this.#release(name, lease)
+      this.#release(name, lease)
+      // The release is written before the caller continues, which may block or exit. The return takes a microtask too.
+      await RESOLVED
     }
   }
 
@@ -93,7 +95,10 @@ export class Locks implements LockReads {
       // As `ttlMs` counts from the grant.
       if (number === extensions) this.#endAfter(name, lease, ms)
     }
-    const release = () => this.#release(name, lease)
+    const release = () => {
+      this.#release(name, lease)
+      return this.#leases.client.written()
+    }
     return {
       token: lease.token,
       get signal() {
@@ -141,11 +146,9 @@ export class Locks implements LockReads {
     })
   }
 
-  /** The release is written in a microtask: before an awaiting caller continues, which may block or exit. */
-  #release(name: string, lease: Lease): Promise<void> {
+  #release(name: string, lease: Lease): void {
     this.#forget(name, lease)
     lease.release()
-    return RESOLVED
   }
 
   /** After a lost lease, the next section of this process may have begun. */

@@ -1,9 +1,10 @@
 // Sections under one lock: in order, without delay, and never two at a time.
 
 import fc from 'fast-check'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { Rendezvous } from '../../../src/host/base/rendezvous.ts'
 import { Budget } from '../../../src/host/index.ts'
+import { Connection } from '../../../src/host/network/links/connection.ts'
 import { simCluster } from '../../../src/testing/index.ts'
 import { settled as promisesSettled, start, telling } from '../fake-node.ts'
 import { messagesOf, type Run, recordedJob, settled } from './rig.ts'
@@ -185,6 +186,15 @@ test('the release is sent before the caller continues', async () => {
   const { lock, metrics } = cluster.node('n1')
   const sent = () => metrics().link_messages_sent_total ?? 0
   expect(await cluster.complete(lock('k', sent).then((before) => sent() - before))).toBe(2)
+})
+
+test('the release of a handle is written before its caller continues, which may block or exit', async () => {
+  await using cluster = await settled({ nodes: 3 })
+  const handle = await cluster.complete(cluster.node('n1').acquire('k'))
+  await cluster.run(100)
+  using write = vi.spyOn(Connection.prototype, 'writeSome')
+  await handle.release()
+  expect(write.mock.results.filter(({ value }) => value.length > 0)).toHaveLength(2)
 })
 
 test('requests with arbitrary content leave jobs and locks working', async () => {
