@@ -54,8 +54,11 @@ export type StateCommand =
     }
   /** Sends these writes now; outcome `ok`. */
   | { readonly kind: 'state-flush'; readonly scope: MarkScope }
-  /** A caller waits for the unsent writes. With `isInTurn`, it made them as soon as its last call had ended. Outcome `ok`. */
-  | { readonly kind: 'state-hurry'; readonly isInTurn: boolean }
+  /**
+   * A caller waits for the unsent writes. With `isInTurn`, it made them as soon as its last call had ended.
+   * With `isAlone`, no other caller writes, so they leave in this step. Outcome `ok`.
+   */
+  | { readonly kind: 'state-hurry'; readonly isInTurn: boolean; readonly isAlone?: boolean }
   /** Begins to hand over the writes made so far, as `leave` does, but admits further ones. Outcome `ok`, at once. */
   | { readonly kind: 'state-hand-over'; readonly timeoutMs: number }
   /** Sets the rules by which custom values of this map are merged; outcome `ok`. */

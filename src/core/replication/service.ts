@@ -23,7 +23,7 @@ import { continueApplying } from './slicing.ts'
 import type { StateParts } from './state-parts.ts'
 import { absorb } from './stored-copies.ts'
 import { noteJoin, wakeFeeds } from './sync-schedule.ts'
-import { expectSyncWith, hurryAwaited, noteOverload } from './tasks.ts'
+import { expectSyncWith, hurryAwaited, noteOverload, runIfDue } from './tasks.ts'
 import { dropOwnKeys } from './unknown-members.ts'
 import { retryAllEarlyFeeds, setWall } from './wall-clock.ts'
 export const stateService = {
@@ -41,8 +41,9 @@ export const stateService = {
     'state-put': putShared,
     'state-define': defineCustom,
     'state-delete': deleteOwn,
-    'state-hurry'(parts, { isInTurn }, id) {
+    'state-hurry'(parts, { isInTurn, isAlone }, id) {
       hurryAwaited(parts, isInTurn)
+      if (isAlone) runIfDue(parts, 'spread')
       done(parts, id, DONE)
     },
     'state-sync': catchUp,

@@ -79,7 +79,7 @@ export class StateCommands implements StateAsker {
     this.#parts = parts
     this.#plainWrites = new CallTable(parts.limits, 'write')
     this.#awaitedWrites = new CallTable(parts.limits, 'write with acks')
-    parts.effects.awaited.on(this.#hurry)
+    parts.effects.awaited.on(() => this.#hurry(parts.effects.isAlone))
   }
 
   readonly write = (command: StateWrite, options: WriteOptions): Promise<Written> => {
@@ -107,14 +107,14 @@ export class StateCommands implements StateAsker {
     const acks = quorum.needed === 1 ? undefined : quorum
     const outcome = commands.outcome({ acks, ...command })
     this.#isUnsent = acks !== undefined || this.#isUnsent
-    if (effects.isAwaited) this.#hurry()
+    if (effects.isAwaited) this.#hurry(false)
     return outcome
   }
 
-  readonly #hurry = (): void => {
+  #hurry(isAlone: boolean): void {
     if (!this.#isUnsent) return
     this.#isUnsent = false
-    this.tell({ kind: 'state-hurry', isInTurn: this.#parts.effects.isInTurn })
+    this.tell({ kind: 'state-hurry', isInTurn: this.#parts.effects.isInTurn, isAlone })
   }
 
   #ended(calls: CallTable, command: StateWrite, outcome: Outcome, timeoutMs: number) {

@@ -46,6 +46,33 @@ test.each(Object.keys(WRITES).flatMap((name) => [3, 14].map((size) => [name, siz
   },
 )
 
+test('the writes of a single loop soon wait for no tick', async () => {
+  await using cluster = await settled(3)
+  const node = cluster.node('n1')
+  const ticks = () => node.metrics().ticks_total ?? Number.NaN
+  const before = ticks()
+  await slowestMs(cluster, 100, (at) => node.state.map('m').set('k', at))
+  expect(ticks() - before).toBeLessThan(20)
+})
+
+test('ten callers that each write in a row share their packets', async () => {
+  const packetsOf = async (callers: number) => {
+    await using cluster = await settled(3)
+    const counter = cluster.node('n1').state.counter('c')
+    const before = packets(cluster)
+    const call = async (caller: number) => {
+      for (const _ of range(100)) {
+        await counter.add()
+        // Callers go on after different numbers of promises.
+        for (const _ of range(caller)) await Promise.resolve()
+      }
+    }
+    await cluster.complete(Promise.all(range(callers).map(call)))
+    return packets(cluster) - before
+  }
+  expect(await packetsOf(10)).toBeLessThan(1.1 * (await packetsOf(1)))
+})
+
 test('no paused member delays a write', async () => {
   await using cluster = await settled(9)
   const map = cluster.node('n1').state.map('m')

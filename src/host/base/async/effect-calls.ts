@@ -12,6 +12,8 @@ import { warnEachMinute } from '../warning-limit.ts'
 
 const WAIT_MS = 30_000
 const WAIT_PROBES = 30
+/** Independent callers rarely follow each other so often. */
+const LOOP_CALLS = 8
 
 /** The default limit of a wait for living members. It outlasts the detection of a failure, which ends the wait. */
 export function livingWaitMs({ probeIntervalMs }: Config): Millis {
@@ -62,6 +64,8 @@ export class EffectCalls {
   readonly #parts: EffectCallsParts
   #waiting = 0
   #isInTurn = false
+  /** The last calls that were each made in turn, while no other one waited. */
+  #callsAlone = 0
 
   constructor(parts: EffectCallsParts) {
     this.#parts = parts
@@ -77,6 +81,11 @@ export class EffectCalls {
    */
   get isInTurn(): boolean {
     return this.#isInTurn
+  }
+
+  /** Whether a single caller makes one call after the other, so that no other would share its packet. */
+  get isAlone(): boolean {
+    return this.#callsAlone >= LOOP_CALLS
   }
 
   /** Replaces these methods of a handle by followed ones. */
@@ -109,7 +118,7 @@ export class EffectCalls {
   }
 
   readonly #begin = (): void => {
-    this.#waiting++
+    this.#callsAlone = ++this.#waiting === 1 && this.#isInTurn ? this.#callsAlone + 1 : 0
     this.awaited.emit()
   }
 
