@@ -2,21 +2,12 @@
 // alarms, memberlist's timeouts, and Serf's logistic curve.
 
 import {
-  clusterFalseReports,
   type DetectionScenario,
   Draws,
-  drawFirstDetection,
-  drawFirstProbe,
-  drawProbeFails,
-  drawRoundRobin,
-  falseAlarmRate,
   meanToFirstProbe,
-  oneMemberDelay,
-  oneMemberDelayMax,
   type ProbeScenario,
   probeFailure,
   timeoutsOf,
-  undetectedBy,
 } from '#internal/sim'
 import type { Cell, Effort } from './cell.ts'
 import {
@@ -32,6 +23,17 @@ import { checkQuantiles } from './dissemination.ts'
 import type { Fields } from './fields.ts'
 import { estimateOf } from './limited.ts'
 import { serfLogistic } from './serf-page.ts'
+import {
+  clusterFalseReports,
+  drawFirstDetection,
+  drawFirstProbe,
+  drawProbeFails,
+  drawRoundRobin,
+  falseAlarmRate,
+  oneMemberDelay,
+  oneMemberDelayMax,
+  undetectedBy,
+} from './swim.ts'
 
 const RUNS = 4000
 /** Number of draws in the sample of one value at factor 1. */

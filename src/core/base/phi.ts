@@ -27,7 +27,6 @@ export class BeatHistory {
   readonly #intervals: Float32Array
   #count = 0
   #sum = 0
-  #sumOfSquares = 0
   #lastMs: number | undefined
 
   constructor(rules: PhiRules) {
@@ -59,14 +58,6 @@ export class BeatHistory {
     return kept + this.#priorWeight === 0 ? this.#expectedMs : Math.max(this.#expectedMs, mean)
   }
 
-  /** Standard deviation of the kept intervals in ms; 0 with fewer than two. */
-  get deviationMs(): number {
-    const kept = Math.min(this.#count, this.#intervals.length)
-    if (kept < 2) return 0
-    const mean = this.#sum / kept
-    return Math.sqrt(Math.max(0, this.#sumOfSquares / kept - mean * mean))
-  }
-
   /** Time since the last beat in ms; 0 before the first. */
   silentMs(nowMs: number): number {
     return this.#lastMs === undefined ? 0 : Math.max(0, nowMs - this.#lastMs)
@@ -80,7 +71,6 @@ export class BeatHistory {
     const kept = this.#intervals[at] ?? 0
     this.#count++
     this.#sum += kept - before
-    this.#sumOfSquares += kept * kept - before * before
   }
 }
 
@@ -90,31 +80,4 @@ export class BeatHistory {
  */
 export function phiExponential(silentMs: number, meanMs: number): number {
   return silentMs / (meanMs * Math.LN10)
-}
-
-/** The tolerances of `phiNormal`. */
-export interface NormalRules {
-  /** A pause that counts as normal, e.g. a garbage collection. Default 3000. */
-  readonly acceptableMs?: number
-  /** The deviation never counts as less. Default 100. */
-  readonly deviationMinMs?: number
-}
-
-const ACCEPTABLE_MS = 3000
-const DEVIATION_MIN_MS = 100
-
-/**
- * Phi for beats that come directly from the peer. Their intervals lie around their mean. As in
- * Akka, this uses the logistic approximation of the normal distribution.
- */
-export function phiNormal(
-  silentMs: number,
-  { meanMs, deviationMs }: { readonly meanMs: number; readonly deviationMs: number },
-  rules: NormalRules = {},
-): number {
-  const { acceptableMs = ACCEPTABLE_MS, deviationMinMs = DEVIATION_MIN_MS } = rules
-  const y = (silentMs - meanMs - acceptableMs) / Math.max(deviationMs, deviationMinMs)
-  const x = y * (1.5976 + 0.070566 * y * y)
-  // −log10(e / (1 + e)) with e = exp(−x), in a form that cannot overflow.
-  return (Math.max(x, 0) + Math.log1p(Math.exp(-Math.abs(x)))) / Math.LN10
 }

@@ -15,7 +15,7 @@ export interface Due<T> {
 }
 
 export class Timers<T> {
-  #heap = new TimerHeap<Row<T>>()
+  readonly #heap = new TimerHeap<Row<T>>()
   readonly #rowByKey = new Map<string, Row<T>>()
 
   /** Milliseconds of the earliest timer; Infinity if none is set. */
@@ -52,11 +52,6 @@ export class Timers<T> {
     if (row === undefined) return
     this.#heap.remove(row)
     this.#rowByKey.delete(key)
-  }
-
-  clearAll(): void {
-    this.#heap = new TimerHeap()
-    this.#rowByKey.clear()
   }
 
   /** Takes the earliest timer that is due at `now`, if any. */

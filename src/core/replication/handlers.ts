@@ -96,7 +96,7 @@ export function receiveState(parts: PullParts<Uses>, payload: Uint8Array, member
   }
   if (message.kind === 'beats') return receiveBeats(parts, message.beats)
   if (message.kind === 'missing' && message.isDeployed) return receiveDeployed(parts, member)
-  if (message.kind === 'missing') return receiveMissing(parts, message, member)
+  if (message.kind === 'missing') return receiveMissing(parts, message)
   if (message.kind === 'content') return receiveContent(parts, message, member)
   if (message.kind === 'leases') return receiveLeases(parts, message, member)
   if (message.kind !== 'sync') return drop(parts, 'type')

@@ -37,7 +37,6 @@ export {
   encodeChunk,
   encodeItem,
   encodeMissing,
-  encodeMissingQuestion,
   encodePull,
   encodeRumor,
   encodeSync,

@@ -73,10 +73,9 @@ export interface StateBeats {
   readonly beats: readonly { readonly name: string; readonly beat: number }[]
 }
 
-/** The names of the missing members that still count; or the question for them. */
+/** The names of the missing members that still count. */
 export interface StateMissing {
   readonly kind: 'missing'
-  readonly asks: boolean
   /** There are more than fit into one packet. */
   readonly isCut: boolean
   readonly missing: readonly string[]
@@ -134,16 +133,10 @@ export function encodeBeats(beats: StateBeats['beats'], bytesMax: number): Uint8
   return endFrame(writer)
 }
 
-const ASKS = 1
 const IS_CUT = 2
 const IS_DEPLOYED = 4
 const MISSING_HEAD_BYTES = 3 + FRAME_CRC_BYTES
 const NAME_LENGTH_BYTES = 2
-
-/** Encodes the question for missing members. */
-export function encodeMissingQuestion(): Uint8Array {
-  return encodeNames(ASKS, [])
-}
 
 /** Encodes that a deployment has replaced all missing members. */
 export function encodeDeployed(): Uint8Array {
@@ -222,7 +215,6 @@ function readBeats(reader: ByteReader): StateBeats {
 function readMissing(reader: ByteReader): StateMissing {
   const flags = reader.u8()
   const missing = readToEnd(reader, () => readName(reader))
-  const [asks, isCut] = [(flags & ASKS) !== 0, (flags & IS_CUT) !== 0]
-  const message = { kind: 'missing', asks, isCut, missing } as const
+  const message = { kind: 'missing', isCut: (flags & IS_CUT) !== 0, missing } as const
   return (flags & IS_DEPLOYED) === 0 ? message : { ...message, isDeployed: true }
 }

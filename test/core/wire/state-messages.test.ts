@@ -16,7 +16,6 @@ import {
   encodeDelta,
   encodeItem,
   encodeMissing,
-  encodeMissingQuestion,
   encodePull,
   encodeRumor,
   encodeSync,
@@ -105,17 +104,15 @@ describe('bytes', () => {
   })
 
   test('of missing members, as many as fit', () => {
-    expect(plain(encodeMissingQuestion())).toBe('e71401')
-    const question = { kind: 'missing', asks: true, isCut: false, missing: [] }
-    expect(decodeStateMessage(encodeMissingQuestion())).toEqual(question)
     expect(plain(encodeDeployed())).toBe('e71404')
     expect(decodeStateMessage(encodeDeployed())).toEqual({
-      ...question,
-      asks: false,
+      kind: 'missing',
+      isCut: false,
+      missing: [],
       isDeployed: true,
     })
     const missing = ['a', 'é']
-    const all = { kind: 'missing', asks: false, isCut: false, missing }
+    const all = { kind: 'missing', isCut: false, missing }
     expect(plain(encodeMissing(missing, 100))).toBe('e71400016102c3a9')
     expect(decodeStateMessage(encodeMissing(missing, 14))).toEqual(all)
     const some = { ...all, isCut: true, missing: ['a'] }

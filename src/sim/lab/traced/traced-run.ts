@@ -157,11 +157,6 @@ export class TracedRun {
     return this.#sentBy.subarray(this.#sentStarts[node], this.#sentStarts[node + 1])
   }
 
-  /** Number of messages that a node had sent after a step. */
-  sentAfter(node: number, step: number): number {
-    return firstAtLeast(this.sentBy(node), this.messagesAfter(step))
-  }
-
   /** The highest number of messages that a single node had sent after a step. */
   busiestAfter(step: number): number {
     const end = this.messagesAfter(step)

@@ -3,21 +3,18 @@
 
 import { describe, expect, test } from 'vitest'
 import { HearsayError } from '../../../../src/core/index.ts'
+import { Draws, meanToFirstProbe, probeFailure, timeoutsOf } from '../../../../src/sim/index.ts'
+import { serfLogistic } from '../../../../verify/oracles/serf-page.ts'
 import {
-  Draws,
   drawFirstDetection,
   drawFirstProbe,
   drawProbeFails,
   drawRoundRobin,
   falseAlarmRate,
-  meanToFirstProbe,
   oneMemberDelay,
   oneMemberDelayMax,
-  probeFailure,
-  timeoutsOf,
   undetectedBy,
-} from '../../../../src/sim/index.ts'
-import { serfLogistic } from '../../../../verify/oracles/serf-page.ts'
+} from '../../../../verify/oracles/swim.ts'
 
 const RUNS = 5000
 
