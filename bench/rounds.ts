@@ -1,6 +1,6 @@
 // The cost of the rounds engine: push with two targets until all know, by number of nodes, compared
 // with drawing the same random numbers alone; and many runs of a thousand nodes. It measures
-// processor time, so that other programs matter little. Prints the table for docs/performance.md,
+// processor time, so that other programs matter little. Prints a Markdown table,
 // then the figures with a limit.
 //
 //   npm run bench rounds -- [--max 10000000]

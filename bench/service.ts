@@ -17,7 +17,7 @@ const FIGURES: Readonly<Record<string, (round: Round) => number>> = {
   'rate limit and flag: p99, ms': latency('hits', 0.99),
   'free lock: median, ms': latency('locks', 0.5),
   'free lock: p95, ms': latency('locks', 0.95),
-  'processor time of a request, µs': ({ cpuUs, answers }) => cpuUs / answers.length,
+  'CPU time of a request, µs': ({ cpuUs, answers }) => cpuUs / answers.length,
 }
 
 interface Column {
