@@ -190,11 +190,14 @@ test('the release is sent before the caller continues', async () => {
 
 test('the release of a handle is written before its caller continues, which may block or exit', async () => {
   await using cluster = await settled({ nodes: 3 })
-  const handle = await cluster.complete(cluster.node('n1').acquire('k'))
-  await cluster.run(100)
   using write = vi.spyOn(Connection.prototype, 'writeSome')
-  await handle.release()
-  expect(write.mock.results.filter(({ value }) => value.length > 0)).toHaveLength(2)
+  const framesAtRelease = async () => {
+    const handle = await cluster.node('n1').acquire('k')
+    write.mockClear()
+    await handle.release()
+    return write.mock.results.filter(({ value }) => value.length > 0).length
+  }
+  expect(await cluster.complete(framesAtRelease())).toBe(2)
 })
 
 test('requests with arbitrary content leave jobs and locks working', async () => {
