@@ -188,6 +188,7 @@ function addSharing(parts: ReturnType<typeof addMessaging>) {
   const coordination = new Coordination({
     ...parts,
     rows,
+    isRestored: () => storage.isComplete,
     joined: (waiting) => readiness.wait({ isJoinEnough: true, ...waiting }, 'joining the cluster'),
     ready: (waiting) => readiness.wait(waiting, 'joining the cluster'),
     isReady: () => readiness.isReady,

@@ -12,6 +12,7 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
+import { flexibleLimiter } from '../../src/adapters/limits/flexible.ts'
 import { run } from '../../src/agent/run.ts'
 import { createNode, type Node, type NodeOptions } from '../../src/index.ts'
 import { FakeWorld } from '../agent/support/fake-world.ts'
@@ -74,6 +75,19 @@ test('the next process has the values, the finished keys and no own keys, and re
   expect(await second.claim('webhook', DAY)).toBe(false)
   await second.leave()
   expect(files()).toHaveLength(1)
+})
+
+test('the next process refuses a client that was refused, and the file does not name it', async () => {
+  const limiterOf = (node: Node) => flexibleLimiter(node, { points: 3, duration: 3600 })
+  const first = await start()
+  await limiterOf(first).consume('ada@example.com', 3)
+  await limiterOf(first).consume('bob@example.com', 3)
+  await limiterOf(first).delete('bob@example.com')
+  await first.close()
+  expect(files().map((file) => readFileSync(file).includes('example'))).toEqual([false])
+  const limiter = limiterOf(await start())
+  await expect(limiter.consume('ada@example.com')).rejects.toMatchObject({ consumedPoints: 4 })
+  expect(await limiter.consume('bob@example.com')).toMatchObject({ consumedPoints: 1 })
 })
 
 test('one process takes over from two, and a key stays deleted that the first one still had', async () => {

@@ -135,7 +135,7 @@ export class World {
   readonly cluster: SimCluster
   readonly plan: Plan
   readonly log: Log
-  /** The `state.store` of all members, in plans with the workload `stored`. */
+  /** The `state.store` of all members, in plans with the workload `stored` or `quotas`. */
   readonly database: Database | undefined
   readonly stops: FullStop[] = []
   readonly runs: Run[] = []

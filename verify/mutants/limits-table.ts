@@ -4,6 +4,7 @@ import type { Mutant } from './mutant.ts'
 
 const KEPT = 'host/coordination/counts/kept-counts.ts'
 const HAND_OVER = 'host/coordination/hand-over/hand-over.ts'
+const LASTING = 'host/coordination/counts/lasting-counts.ts'
 const RECALLS = 'host/coordination/counts/recalls.ts'
 
 export const limitMutants: readonly Mutant[] = [
@@ -66,6 +67,29 @@ export const limitMutants: readonly Mutant[] = [
         replace: 'false',
       },
     ],
+  },
+  {
+    name: 'counts-are-not-stored',
+    situation: { workloads: ['quotas'], faults: [['kill-all', 14_000, 0]] },
+    defect: 'stores no change of a count',
+    aim: 'restart',
+    patches: [{ file: LASTING, find: 'this.#store(entry)', replace: '' }],
+  },
+  {
+    name: 'reset-is-not-stored',
+    situation: { workloads: ['quotas'], faults: [['kill-all', 14_000, 0]] },
+    defect: 'keeps the stored refusal of a client that was reset',
+    aim: 'restart',
+    patches: [
+      { file: LASTING, find: ' && row.hits > before.hits', replace: ' || refuses(before)' },
+    ],
+  },
+  {
+    name: 'cut-off-side-passes-all',
+    situation: { workloads: ['quotas'], faults: [['partition', 14_000, 30_000]] },
+    defect: 'passes the whole limit on each side of a partition',
+    aim: 'partition',
+    patches: [{ file: KEPT, find: '!this.#isCutOff()', replace: 'true' }],
   },
   {
     name: 'lost-copy-is-not-replaced',

@@ -54,7 +54,7 @@ export class Rendezvous {
   }
 
   /** Up to `count` members, the owner first. Each one takes over if those before it go. */
-  nearest(key: string, count: number): readonly string[] {
+  nearest(key: string | Hash, count: number): readonly string[] {
     const { length } = this.#scoresOf(key)
     const nearest: number[] = []
     for (let i = 0; i < length; i++) {
@@ -76,8 +76,8 @@ export class Rendezvous {
    * The score of a key with each member. Combines the halves crosswise: a key that is the name of a
    * member has an ordinary score with it.
    */
-  #scoresOf(key: string): Int32Array {
-    const { low, high } = hashOf(key)
+  #scoresOf(key: string | Hash): Int32Array {
+    const { low, high } = typeof key === 'string' ? hashOf(key) : key
     const highs = this.#highs
     const lows = this.#lows
     const scores = this.#scores

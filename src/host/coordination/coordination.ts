@@ -51,6 +51,7 @@ export interface CoordinationParts
   readonly config: Config
   readonly faults: Faults
   readonly hub: Hub
+  readonly isRestored: () => boolean
   /** Resolves before `ready`: rows move while the shared values arrive. */
   readonly joined: TableHost['ready']
   readonly isReady: () => boolean
@@ -110,7 +111,8 @@ export class Coordination implements Part {
       processId: processIdOf(parts.runId, clock.seed()),
       roster: new Roster({ clock, machine, selfName, announce }),
     })
-    this.counts = new Counts(this.tables, parts.faults)
+    const isCutOff = () => this.leases.council.isCutOff()
+    this.counts = new Counts({ ...parts, tables: this.tables, isCutOff })
     const leases = makeLeases(this.tables.host, parts)
     paths.onChange((name) => leases.voter.memberChanged(name, false))
     activity.council = () => reportOf(leases.council, parts.allowsSplit)

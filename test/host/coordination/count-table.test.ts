@@ -1,7 +1,12 @@
 // Counts in windows: when a window begins and ends, and that memory stays bounded.
 
 import { expect, test } from 'vitest'
-import { mergeRow, readRow, writeRow } from '../../../src/host/coordination/counts/count-row.ts'
+import {
+  mergeRow,
+  readRow,
+  updateShare,
+  writeRow,
+} from '../../../src/host/coordination/counts/count-row.ts'
 import { type Change, CountTable } from '../../../src/host/coordination/counts/count-table.ts'
 
 const HIT: Change = { key: 'tea', how: 'add', hits: 1, windowMs: 1000 }
@@ -25,7 +30,8 @@ function tableOf(rowsMax = 10): CountTable {
 /** Writes the count of a table. Returns a function that delivers it, and returns the count there. */
 function transferFrom(table: CountTable) {
   const row = table.get('tea') ?? expect.unreachable()
-  const text = JSON.stringify(writeRow('tea', row, nowMs, () => `${++ids}`))
+  updateShare(row, () => `${++ids}`)
+  const text = JSON.stringify(writeRow('tea', row, nowMs))
   return (to: CountTable) => {
     const [key, other] = readRow(JSON.parse(text), nowMs)
     const there = to.get(key)

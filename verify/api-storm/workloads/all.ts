@@ -33,6 +33,7 @@ import { owners } from './owners.ts'
 import { paths } from './paths.ts'
 import { presence } from './presence.ts'
 import { quorums } from './quorums.ts'
+import { quotas } from './quotas.ts'
 import { relays } from './relays.ts'
 import { requests } from './requests.ts'
 import { routes } from './routes.ts'
@@ -78,6 +79,7 @@ export const WORKLOADS: Readonly<Record<string, MakeWorkload>> = {
   shards,
   effects,
   stored,
+  quotas,
 }
 
 const OF_JOBS = ['jobs', 'singletons', 'locks', 'owners', 'limits', 'quorums', 'handles', 'shards']
@@ -92,6 +94,7 @@ const USUAL = Object.keys(WORKLOADS).filter(
       'causality',
       'effects',
       'stored',
+      'quotas',
     ].includes(name),
 )
 
@@ -117,6 +120,7 @@ const GROUPS = {
   ],
   causality: [drawSmallPlan, ['causality']],
   stored: [drawStorePlan, ['stored']],
+  quotas: [drawStorePlan, ['quotas']],
   deployments: [drawDeployment, [...OF_DEPLOYMENTS, 'jobs', 'singletons', 'shards']],
   'slow-start': [drawSlowStart, ['starts']],
   'failed-start': [drawFailedStart, ['starts']],
@@ -134,6 +138,7 @@ export const NAMED_GROUPS: readonly Group[] = [
   'slow-start',
   'failed-start',
   'stored',
+  'quotas',
 ]
 
 /** The length is prime to 10, since the last digit of a seed decides its network. */
@@ -158,6 +163,7 @@ export function groupsOf(seed: number): readonly Group[] {
       'causality',
       'effects',
       'stored',
+      'quotas',
       history,
     ] as const
   ).filter((group) => group !== undefined)

@@ -183,7 +183,7 @@ function checkSize(world: World): void {
 }
 
 /** The periods in which the database or its writer may have been unavailable. A leave is none of them. */
-function troublesOf({ database, outages, runs, slackMs, stops }: World): readonly Period[] {
+export function troublesOf({ database, outages, runs, slackMs, stops }: World): readonly Period[] {
   const ofKills = runs
     .filter(({ isKilled, exitMs }) => isKilled && !stops.some(({ endMs }) => endMs === exitMs))
     .map(({ exitMs, isRefusing }) => ({

@@ -7,6 +7,7 @@ import type { Change, MemberView, Millis } from '../../../core/index.ts'
 import { Rendezvous } from '../../base/rendezvous.ts'
 import type { TableHost } from '../hand-over/table.ts'
 import { Acceptor } from './acceptor.ts'
+import { CutOff } from './cut-off.ts'
 import { ANSWER_MS, Envoy, type Records } from './envoy.ts'
 import { Fence } from './fence.ts'
 import { Listing, type ListingParts } from './listing.ts'
@@ -41,6 +42,7 @@ export class Council {
   readonly #parts: CouncilParts & ReviewParts
   readonly #host: TableHost
   readonly #acceptor = new Acceptor()
+  readonly #cutOff: CutOff
   readonly #fence: Fence
   readonly #releaseCheck: ReleaseCheck
   readonly #reviewer: Reviewer
@@ -64,6 +66,7 @@ export class Council {
     this.#parts = { ...parts, acceptor, envoy, listing, mayStartAlone, processId }
     this.#host = host
     this.#startMs = clock.now()
+    this.#cutOff = new CutOff(host, attendance)
     this.#fence = new Fence({ host, attendance, listing, onMayEnd: () => this.doubt() })
     this.#reviewer = new Reviewer({
       ...this.#parts,
@@ -131,6 +134,11 @@ export class Council {
   get isStalled(): boolean {
     const kind = this.obstacle?.kind
     return this.#hasRival || kind === 'absent' || kind === 'leases'
+  }
+
+  /** Whether this node is on a side of a partition that lacks the seats. Call it often, since it dials them. */
+  isCutOff(): boolean {
+    return this.#cutOff.check(this.term)
   }
 
   /** Why calls find no quorum, with the next step; undefined if that is unknown. */

@@ -50,9 +50,9 @@ export function emptyRow(): CountRow {
   }
 }
 
-/** Brings the share of this member up to date, and returns the row as JSON. */
-export function writeRow(key: string, row: CountRow, now: Millis, newId: () => string): object {
-  const { isChanged, hits, limit, state, shares = [] } = row
+/** Brings the share of this member up to date. */
+export function updateShare(row: CountRow, newId: () => string): void {
+  const { isChanged, hits, shares = [] } = row
   if (isChanged || shares.length > SHARES_MAX || sumOf(shares) !== hits) {
     row.isChanged = false
     row.ownId ??= newId()
@@ -61,7 +61,12 @@ export function writeRow(key: string, row: CountRow, now: Millis, newId: () => s
     const others = shares.filter(([id]) => id !== ownId).slice(1 - SHARES_MAX)
     row.shares = [...others, [ownId, version + 1, hits - sumOf(others)]]
   }
-  return { key, leftMs: leftMsOf(row, now), state, limit, shares: row.shares }
+}
+
+/** The row as JSON. It has only the hits of its shares. */
+export function writeRow(key: string, row: CountRow, now: Millis): object {
+  const { limit, shares, state } = row
+  return { key, leftMs: leftMsOf(row, now), state, limit, shares }
 }
 
 /** Throws if the value is not a row. */

@@ -10,10 +10,8 @@ import type { Node } from '../../api/node-api.ts'
 import { waitAtMost } from '../../base/async/waiting.ts'
 import { requiredPart } from '../../base/copies.ts'
 import { listOf, textOf } from '../../base/fields.ts'
-import type { Faults } from '../../reports/faults/faults.ts'
 import { ExpiringRows } from '../hand-over/expiring-rows.ts'
 import type { TableHost } from '../hand-over/table.ts'
-import type { Tables } from '../hand-over/tables.ts'
 import { STATUS_MS } from '../hand-over/times.ts'
 import {
   BATCH_CHANGES_MAX,
@@ -24,7 +22,7 @@ import {
   readOutcomes,
 } from './batches.ts'
 import { type Change, type Count, readChange } from './count-table.ts'
-import { KeptCounts } from './kept-counts.ts'
+import { KeptCounts, type KeptParts } from './kept-counts.ts'
 import { KnownCounts } from './known-counts.ts'
 import { Shares } from './shares.ts'
 
@@ -66,20 +64,30 @@ interface Routed extends Change {
   readonly silent?: string | undefined
 }
 
+export interface CountsParts extends KeptParts {
+  /** Whether the stored state is here. It is when `ready` resolves. */
+  readonly isRestored: () => boolean
+  readonly ready: TableHost['ready']
+}
+
 export class Counts {
   readonly kept: KeptCounts
   readonly shares: Shares
+  readonly #parts: CountsParts
   readonly #known: KnownCounts
   readonly #host: TableHost
   readonly #batches: Batches
   readonly #countById = new ExpiringRows<{ count: Count; untilMs: Millis }>(IDS_MAX)
   #ended: Error | undefined
+  #awaitsStore = false
 
-  constructor(tables: Tables, faults: Faults) {
+  constructor(parts: CountsParts) {
+    const { tables } = parts
     const { clock, onRequest } = tables.host
     const isSilent = (name: string) => this.#membership.keeperOf(name)?.state === 'silent'
+    this.#parts = parts
     this.#host = tables.host
-    this.kept = new KeptCounts(tables, faults, () => this.shares.followOwners())
+    this.kept = new KeptCounts(parts, () => this.shares.followOwners())
     this.#known = new KnownCounts(clock.now, isSilent)
     this.shares = new Shares({
       host: tables.host,
@@ -104,9 +112,16 @@ export class Counts {
     return this.kept.handOver.membership
   }
 
-  /** Called for each limiter of this process. */
+  /** Called for each limiter of this process. It owns no count before it has the stored ones. */
   use(): void {
-    if (this.#ended === undefined) this.kept.use()
+    if (this.#ended !== undefined) return
+    this.#awaitsStore = !this.#parts.isRestored()
+    if (!this.#awaitsStore) return this.kept.use()
+    // Only the end of the node rejects this.
+    this.#parts.ready({}).then(
+      () => this.use(),
+      () => {},
+    )
   }
 
   close(error: Error): void {
@@ -125,6 +140,7 @@ export class Counts {
   /** Changes a count at its owner. If no other member answers, this one counts by itself. */
   async #send(first: Change): Promise<Count> {
     const { ready, selfName } = this.#host
+    if (this.#awaitsStore) await this.#parts.ready({ timeoutMs: JOIN_WITHIN_MS })
     if (this.kept.handOver.isJoining) await ready({ timeoutMs: JOIN_WITHIN_MS })
     let change: Routed = first
     let silent: string | undefined

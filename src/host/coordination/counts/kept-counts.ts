@@ -1,5 +1,6 @@
 // The counts of rate limits that this member keeps. Two members have each count: its owner changes it, and the
 // next member holds a copy, from which it goes on if the owner fails. Members without a limiter are standbys.
+// The entries of lasting-counts.ts travel as wide rows of the same table.
 //
 // Invariant: while counts are on their way here, only a *current* row answers a hit. A row is current at the
 // member that has last counted in it, until that member hands it to a new owner. A copy is not, since it may lag.
@@ -8,8 +9,11 @@
 import type { Millis } from '../../../core/index.ts'
 import type { Alarm } from '../../base/clock.ts'
 import { fieldsOf, listOf } from '../../base/fields.ts'
+import { warnEachMinute } from '../../base/warning-limit.ts'
 import type { Faults } from '../../reports/faults/faults.ts'
+import type { StoredRows } from '../../state/storage/stored-rows.ts'
 import type { TableHandOver } from '../hand-over/hand-over.ts'
+import { isWide } from '../hand-over/placement.ts'
 import type { TableHost } from '../hand-over/table.ts'
 import type { Tables } from '../hand-over/tables.ts'
 import { STATUS_MS } from '../hand-over/times.ts'
@@ -20,9 +24,11 @@ import {
   mergeRow,
   readRow,
   replaceRow,
+  updateShare,
   writeRow,
 } from './count-row.ts'
 import { type Change, type Count, CountTable, isSpent } from './count-table.ts'
+import { ENTRIES_MAX, type Entry, LastingCounts, writeEntry } from './lasting-counts.ts'
 import { Recalls } from './recalls.ts'
 
 const REPLICAS = 2
@@ -36,13 +42,24 @@ const LATEST_HITS_MS = 2000
 /** A process with a limiter reads its clock this often, to notice its own blocks. */
 const BEAT_MS = 250
 const FULL = `this node keeps ${ROWS_MAX} counts of rate limits and forgets some, those of refused clients last; use shorter windows or more members`
+const UNSTORED = `too many clients are near their rate limits to store them all (up to ${ENTRIES_MAX}), so some may pass again after a partition or a stop of all members; use shorter windows`
 const UNTAKEN =
   'this node leaves, and no member that stays can keep its counts of rate limits, so refused clients may pass again; keep one member running that accepts connections'
+
+export interface KeptParts {
+  readonly tables: Tables
+  readonly faults: Faults
+  readonly rows: StoredRows
+  /** Whether other members may pass hits behind a partition, and have the greater right to. */
+  readonly isCutOff: () => boolean
+}
 
 export class KeptCounts {
   readonly handOver: TableHandOver
   readonly recalls: Recalls
+  readonly lasting: LastingCounts
   readonly #host: TableHost
+  readonly #isCutOff: () => boolean
   readonly #table: CountTable
   readonly #onOwners: () => void
   readonly #beat: Alarm
@@ -55,28 +72,47 @@ export class KeptCounts {
   #hasNewOwners = false
 
   /** `onOwners` is called in a process with a limiter: at each beat, and when the owners change. */
-  constructor(tables: Tables, faults: Faults, onOwners: () => void) {
+  constructor({ faults, isCutOff, rows, tables }: KeptParts, onOwners: () => void) {
     const { clock, logger } = tables.host
     const warnOfEvicted = tables.overflow(FULL)
     const table = new CountTable(clock.now, ROWS_MAX, (rows) => {
       warnOfEvicted(rows)
       faults.count('limit', 'counts of rate limits', rows)
     })
+    const lasting = new LastingCounts({
+      ...{ clock, rows, table, newId: this.newId },
+      onRestored: () => {
+        this.handOver.open()
+        this.handOver.rebalancer.scan()
+      },
+      onFull: () => {
+        warnEachMinute(tables.host, {}, UNSTORED)
+        faults.count('limit', 'stored counts of rate limits')
+      },
+    })
+    this.lasting = lasting
+    this.#isCutOff = isCutOff
     this.#host = tables.host
     this.#table = table
     this.recalls = new Recalls(tables.host, table)
     this.#onOwners = onOwners
     this.#beat = clock.alarm(() => this.#onBeat())
-    this.handOver = tables.add<CountRow>({
+    this.handOver = tables.add<CountRow | Entry>({
       name: 'hearsay:limit-rows',
       replicas: REPLICAS,
       hasStandbys: true,
       trustsLeavers: true,
-      keys: () => table.keys(),
-      get: (key) => table.get(key),
-      write: (key, row, to) => this.#write(key, row, to),
-      merge: (written, from) => this.#merge(written, from),
+      keys: () => table.keys().concat(lasting.keys()),
+      get: (key) => (isWide(key) ? lasting.get(key) : table.get(key)),
+      write: (key, row, to) => ('stamp' in row ? this.#writeEntry(row) : this.#write(key, row, to)),
+      merge: (written, from) => {
+        const { entry } = fieldsOf(written)
+        return entry === undefined ? this.#merge(written, from) : this.#mergeEntry(entry)
+      },
+      // An entry stays, since this member may write the store.
       drop: (key) => table.drop(key),
+      isOptional: isWide,
+      onLeave: () => this.handOver.copies.flush(),
       onOwners: () => this.#ownersChanged(),
       onUntaken: (counts, members) => logger.warn({ counts, members }, UNTAKEN),
     })
@@ -104,9 +140,10 @@ export class KeptCounts {
     return this.#wokeMs
   }
 
-  /** Resolves when the count has arrived, or its shares are back. Undefined if a change need not wait for either. */
+  /** Resolves when the count has arrived, its shares are back, or its refusal is stored. Undefined if a change need not wait. */
   waitOf(change: Change): Promise<unknown> | undefined {
-    return this.#arrivalOf(change.key) ?? this.recalls.before(change)
+    const { key } = change
+    return this.#arrivalOf(key) ?? this.lasting.revive(key)?.storing ?? this.recalls.before(change)
   }
 
   #arrivalOf(key: string): Promise<void> | undefined {
@@ -121,16 +158,48 @@ export class KeptCounts {
   /** Changes a count, and sends it to its other owners. */
   apply(change: Change): Count {
     const { key, how, hits, limit } = change
-    const count = this.#table.apply(change)
+    const count = this.#rationed(change, this.#table.apply(change))
     const row = this.#table.get(key)
     if (row === undefined) return count
     if (row.isChanged) {
       row.source = undefined
-      const hasCrossed = isSpent(count.hits, limit) && !isSpent(count.hits - hits, limit)
+      const hasCrossed = isSpent(row.hits, limit) && !isSpent(row.hits - hits, limit)
       this.#spread(key, row, hasCrossed || how !== 'add')
+      this.#follow(key, row, hasCrossed || how !== 'add')
       if (change.over === undefined) this.recalls.after(key, row)
     }
     return hasTravelled(row) ? { hasTravelled: true, ...count } : count
+  }
+
+  /**
+   * A side that is cut off refuses hits beyond the first half of a limit. The other side passes the whole limit,
+   * since it cannot tell a partition from a lost host. Limiters block a client at the first hit over its limit, so the answer is higher.
+   */
+  #rationed({ how, hits, limit = 0 }: Change, count: Count): Count {
+    const isInSecondHalf = count.hits > Math.ceil(limit / 2) && count.hits <= limit
+    if (how !== 'add' || hits <= 0 || !isInSecondHalf || !this.#isCutOff()) return count
+    return { hits: limit + hits + 1, leftMs: count.leftMs }
+  }
+
+  #follow(key: string, row: CountRow, isUrgent: boolean): void {
+    const wideKey = this.lasting.follow(key, row)
+    if (wideKey === undefined) return
+    const { copies, placement, rebalancer } = this.handOver
+    if (!placement.has(this.#host.selfName)) return rebalancer.replicate(wideKey)
+    rebalancer.markPlaced(wideKey)
+    copies.send(wideKey, isUrgent)
+  }
+
+  /** A member of 0.10.0 reads it as a count that has expired. */
+  #writeEntry(entry: Entry): object {
+    return { key: '', leftMs: 0, shares: [], entry: writeEntry(entry, this.#host.clock.now()) }
+  }
+
+  /** The sender gives an entry to all its owners. */
+  #mergeEntry(written: unknown): undefined {
+    const wideKey = this.lasting.merge(written)
+    if (wideKey !== undefined) this.handOver.rebalancer.markPlaced(wideKey)
+    this.#host.roster.announceBootId()
   }
 
   /** A copy is urgent if a client has reached its limit, or was blocked or reset. */
@@ -150,7 +219,8 @@ export class KeptCounts {
     const isCopy = row.currentIn !== this.#epoch || to !== this.ownerOf(key)
     const receivers = isLeaving ? placement.owners(key, REPLICAS) : undefined
     if (!isCopy) row.currentIn = 0
-    return { isCopy, receivers, ...writeRow(key, row, this.#host.clock.now(), this.newId) }
+    updateShare(row, this.newId)
+    return { isCopy, receivers, ...writeRow(key, row, this.#host.clock.now()) }
   }
 
   /** Returns the key if an owner may lack something of the row. */
@@ -170,7 +240,10 @@ export class KeptCounts {
     if (merged !== 'ahead') row.source = merged === 'equal' ? source : undefined
     if (isCopy !== true) row.currentIn = this.#epoch
     else if (owner !== selfName) row.currentIn = 0
-    if (owner === selfName) this.recalls.after(key, row)
+    if (owner === selfName) {
+      this.#follow(key, row, false)
+      this.recalls.after(key, row)
+    }
     roster.announceBootId()
     const owners = placement.owners(key, REPLICAS)
     if (!owners.includes(selfName) || merged === 'both') return key
@@ -196,6 +269,8 @@ export class KeptCounts {
     this.#noticeBlock(nowMs)
     this.#awakeMs = nowMs
     this.#beat.set(nowMs + BEAT_MS)
+    // The verdict takes a dial, so it must not begin with the hit that needs it.
+    this.#isCutOff()
     this.#onOwners()
   }
 

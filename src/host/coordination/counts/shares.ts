@@ -129,6 +129,8 @@ export class Shares {
     if (how !== 'add' || hits < 0 || over || limit < SHARED_LIMIT_MIN) return 0
     const now = this.#parts.host.clock.now()
     if (now < this.#closedUntilMs || this.#closed.get(key, now) !== undefined) return 0
+    // After a full stop, no owner has recalled the key.
+    if (this.#parts.kept.lasting.mayHave(key)) return 0
     if (this.#openByKey.size >= OPEN_KEYS_MAX || (hits === 0 && isSigned)) return 0
     return shareOf(limit, this.#partFrom(owner, now))
   }

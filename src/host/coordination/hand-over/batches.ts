@@ -6,7 +6,7 @@
 // neither places nor drops the new one.
 
 import type { Keepers } from './keepers.ts'
-import type { Placed, Placement } from './placement.ts'
+import { isWide, type Placed, type Placement } from './placement.ts'
 import type { Table, TableHost } from './table.ts'
 
 export interface BatchParts {
@@ -76,8 +76,9 @@ export class Batches {
       if (row === undefined || row.placed === placement) continue
       const owners = placement.owners(key, table.replicas)
       const { placed } = row
-      // A node that leaves has no second chance, so it sends the row to all owners.
-      const goesToAll = placed === undefined || (placed.has(selfName) && !placement.has(selfName))
+      // A node that leaves has no second chance, so it sends the row to all owners. A wide row has enough of them.
+      const isLast = placed?.has(selfName) && !placement.has(selfName) && !isWide(key)
+      const goesToAll = placed === undefined || isLast
       this.#sent.set(key, { row, isOwnedHere: owners.includes(selfName) })
       for (const owner of goesToAll ? owners : placement.newOwners(key, table.replicas, placed)) {
         if (owner === selfName) continue

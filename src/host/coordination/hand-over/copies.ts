@@ -23,7 +23,7 @@ export class Copies {
 
   constructor(parts: CopiesParts) {
     this.#parts = parts
-    this.#alarm = parts.host.clock.alarm(() => this.#flush())
+    this.#alarm = parts.host.clock.alarm(() => this.flush())
   }
 
   /** An urgent copy leaves before the caller's next step can block the event loop. */
@@ -34,7 +34,7 @@ export class Copies {
     this.#changed.add(key)
     if (!isUrgent || this.#isHurried) return
     this.#isHurried = true
-    void Promise.resolve().then(() => this.#flush())
+    void Promise.resolve().then(() => this.flush())
   }
 
   close(): void {
@@ -42,7 +42,7 @@ export class Copies {
     this.#alarm.clear()
   }
 
-  #flush(): void {
+  flush(): void {
     const { host, keepers, send, table } = this.#parts
     const keysByOwner = new Map<string, string[]>()
     for (const key of this.#changed) {

@@ -17,7 +17,7 @@ import { exchange, readRequest, type Status, writeStatus } from './exchange.ts'
 import { type Keeper, Keepers } from './keepers.ts'
 import { LeaveReports } from './leave-reports.ts'
 import { Membership } from './membership.ts'
-import type { Placed, Placement } from './placement.ts'
+import { isWide, type Placed, type Placement } from './placement.ts'
 import { Rebalancer } from './rebalancer.ts'
 import type { Table, TableHost } from './table.ts'
 import { ASK_MS, SETTLE_MS } from './times.ts'
@@ -37,9 +37,9 @@ export interface TableHandOver
   > {
   readonly membership: Pick<Membership, 'keeperOf' | 'confirmedOwner' | 'passOver' | 'meet'>
   readonly placement: Placement
-  readonly rebalancer: Pick<Rebalancer, 'replicate' | 'sendNow' | 'markPlaced'>
+  readonly rebalancer: Pick<Rebalancer, 'scan' | 'replicate' | 'sendNow' | 'markPlaced'>
   readonly leavers: ReadonlySet<string>
-  readonly copies: Pick<Copies, 'send'>
+  readonly copies: Pick<Copies, 'send' | 'flush'>
   readonly arrivals: Pick<Arrivals, 'wait'>
 }
 
@@ -213,7 +213,7 @@ export class HandOver {
     if (!this.isDone || this.placement.size > 0) return
     const lacking = [...roster.names].filter((name) => this.keepers.get(name)?.state === 'absent')
     const members = lacking.length + [...roster.leaves].filter((name) => name !== selfName).length
-    const rows = members > 0 ? this.#table.keys().length : 0
+    const rows = members > 0 ? this.#table.keys().filter((key) => !isWide(key)).length : 0
     if (rows > 0) this.#table.onUntaken?.(rows, members)
   }
 

@@ -1,7 +1,20 @@
 // Says where rows belong. The owners of a row are the keepers nearest to its key, and each of them has a replica.
 // If there are fewer keepers than replicas, standbys fill the places behind them. Sends nothing and has no timers.
+// A *wide* row belongs to many keepers, so that each side of a partition has it: to all, in a small cluster.
 
-import { Rendezvous } from '../../base/rendezvous.ts'
+import { hashOf, Rendezvous } from '../../base/rendezvous.ts'
+import { FEW } from './roster.ts'
+
+/** Begins the key of a wide row. No other key has half of a surrogate pair. */
+export const WIDE = '\ud800'
+
+export const isWide = (key: string): boolean => key.startsWith(WIDE)
+
+/** The key of a wide row whose first owners are those of `key`. It has only a hash of that. */
+export function wideKeyOf(key: string): string {
+  const { low, high } = hashOf(key)
+  return `${WIDE}${low} ${high}`
+}
 
 export interface Placed {
   /** The placement whose owners have this row. Only the hand-over uses it. */
@@ -28,9 +41,10 @@ export class Placement {
 
   /** The keepers of a row with this number of replicas. */
   owners(key: string, replicas: number): readonly string[] {
-    return replicas >= this.size
-      ? [...this.keeperByName.keys()]
-      : this.ranking.nearest(key, replicas)
+    if ((isWide(key) ? FEW : replicas) >= this.size) return [...this.keeperByName.keys()]
+    if (!isWide(key)) return this.ranking.nearest(key, replicas)
+    const [low = 0, high = 0] = key.slice(WIDE.length).split(' ').map(Number)
+    return this.ranking.nearest({ low, high }, FEW)
   }
 
   /** The owners that lack a row which was placed in an earlier placement. */
