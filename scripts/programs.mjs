@@ -34,6 +34,7 @@ export const programs = {
       node: ['--max-old-space-size=8192'],
     },
     state: { does: 'the speed and cost of replicated state', node: GC },
+    survey: { does: 'every call, route and command on a small and a large input; needs Redis' },
     memory: { does: 'the heap that each table takes at its limit' },
     tracing: {
       does: 'the processor time of a traced call beside spans by hand; needs a registry',
