@@ -40,6 +40,13 @@ const isParser = below(
   'src/host/base/lists.ts',
   'src/host/base/suggest.ts',
 )
+/** Texts and names for which `why`, `trace`, `leave` and `kv stats` would load the whole core and host. */
+const isOfCommands = below(
+  'src/core/contract/state-figures.ts',
+  'src/host/base/removal-advice.ts',
+  'src/host/base/span-text.ts',
+  'src/host/base/trace-event.ts',
+)
 /** What the command line loads before it has read the command. */
 const START = importedBy('src/agent/run.ts', 'src/agent/demo/children.ts')
 /** What commands that ask an agent add to it. */
@@ -114,7 +121,7 @@ async function bundle() {
         // Tables of the core that commands need as well: the core must not load code of the agent.
         {
           name: 'tables',
-          test: (id) => isCore(id) && (START.has(id) || CLIENT.has(id)),
+          test: (id) => isOfCommands(id) || (isCore(id) && (START.has(id) || CLIENT.has(id))),
           priority: 7.8,
         },
         {

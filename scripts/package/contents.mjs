@@ -41,6 +41,14 @@ export function checkContents(folder, manifest) {
   if (forTests.has(resolve(folder, 'dist/shared/sim.js'))) {
     throw new Error('hearsay/testing loads the whole simulator: import only from src/sim/network')
   }
+  for (const command of ['why', 'trace', 'leave', 'kv-stats', 'kv-get', 'members']) {
+    const loaded = new Set()
+    builtinsOf(resolve(folder, `dist/shared/${command}.js`), loaded)
+    if (['core', 'host'].some((layer) => loaded.has(resolve(folder, `dist/shared/${layer}.js`))))
+      throw new Error(
+        `the command ${command} loads a whole layer: see isOfCommands in build-lib.mjs`,
+      )
+  }
   for (const target of Object.values(manifest.bin)) {
     const text = readFileSync(join(folder, target), 'utf8')
     if (!text.startsWith('#!/usr/bin/env node\n')) throw new Error(`${target} lacks its #! line`)

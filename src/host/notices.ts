@@ -4,7 +4,8 @@ import type { Notice } from '../core/index.ts'
 import type { Assembly } from './assembly.ts'
 import { nextIteration } from './base/async/waiting.ts'
 import type { MemberChange } from './base/part.ts'
-import { memberEvent, TRACE_EVENT } from './messaging/events/node-events.ts'
+import { TRACE_EVENT } from './base/trace-event.ts'
+import { memberEvent } from './messaging/events/node-events.ts'
 
 export function passNotice(to: Assembly, notice: Notice): void {
   switch (notice.kind) {

@@ -1,6 +1,6 @@
 // `hearsay trace`: sends a test rumor, which no application receives, and shows how it spreads.
 
-import { TRACE_EVENT } from '../../host/messaging/events/node-events.ts'
+import { TRACE_EVENT } from '../../host/base/trace-event.ts'
 import type { RunCommand } from '../command.ts'
 import { waitForAll } from './event.ts'
 

@@ -1,6 +1,6 @@
 // `hearsay why NAME`: explains the status of a member by the evidence for it.
 
-import { spanText } from '../../host/index.ts'
+import { spanText } from '../../host/base/span-text.ts'
 import type { RunCommand } from '../command.ts'
 import { exits } from '../contract.ts'
 import type { WhyJson } from '../http/shapes.ts'

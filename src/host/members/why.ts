@@ -6,6 +6,7 @@ import type { Evidence, Millis } from '../../core/index.ts'
 import type { Member, Why } from '../api/event-api.ts'
 import { removalAdvice } from '../base/removal-advice.ts'
 import { SLOW_FIX, SLOWED_CALLS } from '../base/slow-texts.ts'
+import { spanText } from '../base/span-text.ts'
 import { protocolsOf } from '../network/links/path-log.ts'
 import type { PathFault } from '../network/links/paths.ts'
 
@@ -61,16 +62,6 @@ function verdictOf(member: Member, evidence: readonly Evidence[], unixMs: Millis
 /** The local time of day: `14:02:11`. */
 export function clockText(unixMs: Millis): string {
   return new Date(unixMs).toTimeString().slice(0, 8)
-}
-
-/** `4 ms`, `5.8 s`, `9 min`, `2 h`, `3 d`. */
-export function spanText(spanMs: Millis): string {
-  const ms = Math.max(0, spanMs)
-  if (ms < 1_000) return `${Math.round(ms)} ms`
-  if (ms < 60_000) return `${(ms / 1_000).toFixed(1)} s`
-  if (ms < 3_600_000) return `${Math.floor(ms / 60_000)} min`
-  if (ms < 86_400_000) return `${Math.floor(ms / 3_600_000)} h`
-  return `${Math.floor(ms / 86_400_000)} d`
 }
 
 /** One observation as a line. */

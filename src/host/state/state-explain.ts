@@ -11,7 +11,7 @@ import type {
 } from '../../core/index.ts'
 import type { SharedKind, StateExplanation } from '../api/shared-api.ts'
 import { checkMapName, checkText, checkWord } from '../base/arguments.ts'
-import { spanText } from '../members/why.ts'
+import { spanText } from '../base/span-text.ts'
 
 /** What the core calls each kind. */
 export const LATTICES: Readonly<Record<SharedKind, LatticeKind>> = {

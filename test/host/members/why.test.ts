@@ -2,8 +2,9 @@
 
 import { describe, expect, test } from 'vitest'
 import type { Evidence, MemberView } from '../../../src/core/index.ts'
+import { spanText } from '../../../src/host/base/span-text.ts'
 import { memberOf } from '../../../src/host/members/snapshots.ts'
-import { clockText, evidenceText, explain, spanText } from '../../../src/host/members/why.ts'
+import { clockText, evidenceText, explain } from '../../../src/host/members/why.ts'
 import { row } from '../fake-machine.ts'
 
 const times = { nowMs: 1_010_000, wallOffsetMs: 500_000 }

@@ -10,13 +10,14 @@ import { CallTable } from '../../base/call-table.ts'
 import type { Clock } from '../../base/clock.ts'
 import type { Part } from '../../base/part.ts'
 import { eventIdText } from '../../base/payload.ts'
+import { TRACE_EVENT } from '../../base/trace-event.ts'
 import type { Reader } from '../../members/member-reads.ts'
 import type { NodeLimits } from '../../network/links/limits.ts'
 import { PAYLOAD_BYTES_MAX } from '../../network/links/parcel.ts'
 import { LARGE_EVENT, type LargeEvents } from '../large-events/large-events.ts'
 import type { JoinGate } from '../messages/join-gate.ts'
 import type { Hub } from './hub.ts'
-import { TRACE_EVENT, userEvent } from './node-events.ts'
+import { userEvent } from './node-events.ts'
 
 /** Listeners receive no event with one of these names. */
 export const INTERNAL_EVENTS: readonly string[] = [LARGE_EVENT, TOPIC_EVENT, TRACE_EVENT]

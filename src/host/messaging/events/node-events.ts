@@ -4,9 +4,6 @@ import type { Notice } from '../../../core/index.ts'
 import type { EventOfKind, Member, NodeEvent, Why } from '../../api/event-api.ts'
 import { eventIdText, payloadText } from '../../base/payload.ts'
 
-/** The name of test rumors, which applications do not receive. */
-export const TRACE_EVENT = 'hearsay:trace'
-
 const TEXT_AT_ONCE_BYTES_MAX = 1_048_576
 
 type NoticeOf<K extends Notice['kind']> = Extract<Notice, { kind: K }>

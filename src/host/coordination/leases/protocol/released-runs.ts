@@ -3,7 +3,7 @@
 
 import type { Commands } from '../../../base/async/commands.ts'
 import { payloadBytes, payloadText } from '../../../base/payload.ts'
-import { TRACE_EVENT } from '../../../messaging/events/node-events.ts'
+import { TRACE_EVENT } from '../../../base/trace-event.ts'
 
 const PREFIX = 'released '
 /** So many ids fit into a small event. */
