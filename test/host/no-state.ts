@@ -9,6 +9,7 @@ export const noState: StateReads = {
   slot: () => undefined,
   map: () => [],
   keys: () => [],
+  size: () => 0,
   copies: () => [],
   hasLastingValue: () => false,
   seen: () => 0,

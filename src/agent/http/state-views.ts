@@ -79,6 +79,7 @@ export function previewOf(value: Uint8Array): string | null {
 
 function cut(text: string | undefined): string | null {
   if (text === undefined) return null
+  if (text.length <= PREVIEW_LENGTH) return text
   const characters = [...text]
   if (characters.length <= PREVIEW_LENGTH) return text
   return `${characters.slice(0, PREVIEW_LENGTH - 1).join('')}…`

@@ -1,4 +1,4 @@
-// Implements the reads of replicated state: the present values, in no order.
+// Implements the reads of replicated state: the present values.
 
 import type {
   OwnStream,
@@ -30,12 +30,16 @@ const NAMED_MAX = 1000
 
 /** The reads of the replicated state of a core. */
 export function readsOf(parts: StateFacts<Uses>): StateReads {
-  const { store, slots } = parts.state
+  const { store, slots, leases } = parts.state
+  const isHidden = (row: SlotRow) => leases.isHidden(row.slotKey)
   const sharedItem = (row: SlotRow | undefined) => sharedItemOf(parts, row)
   const visibleKey = (row: SlotRow) => (isVisible(parts, row) ? row.key : undefined)
   return {
     get: (node, key) => itemOf(store.find(node)?.replica.find(key)),
-    items: (node, prefix) => matching(store.find(node)?.replica.entries ?? [], prefix, itemOf),
+    items: (node, prefix) =>
+      seenOf(store.find(node)?.replica.entries ?? [], (entry) =>
+        entry.key.startsWith(prefix) ? itemOf(entry) : undefined,
+      ),
     nodes: () =>
       store.feeds.filter(({ channel }) => channel === OWN_CHANNEL).map(({ name }) => name),
     slot: (lattice, map, key) => sharedItem(slots.at({ lattice, map, key })),
@@ -43,14 +47,18 @@ export function readsOf(parts: StateFacts<Uses>): StateReads {
       const joined = shownJoin(parts, slots.at({ lattice: 'register', map, key }))
       return joined && valueView(joined, expiryClockMs(parts))
     },
-    map: (lattice, map, prefix) => matching(slots.of({ lattice, map }), prefix, sharedItem),
-    keys: (lattice, map, prefix) => matching(slots.of({ lattice, map }), prefix, visibleKey),
+    map: (lattice, map, prefix) => seenOf(slots.of({ lattice, map }, prefix), sharedItem),
+    keys: (lattice, map, prefix) => seenOf(slots.of({ lattice, map }, prefix), visibleKey),
+    size: (map) => slots.count(map, expiryClockMs(parts), leases.hidden > 0 ? isHidden : undefined),
     seen: (name, generation) => store.seen(name, generation),
     marks: (scope) => ownMarks(parts, scope),
     marksCount: (scope) => marksCount(parts, scope),
     heldMarks: (name) => heldMarks(parts, name),
     holds: (mark) => holdsMark(parts, mark),
-    hasLastingValue: () => [...slots.rows].some((row) => isVisible(parts, row) && !isLeased(row)),
+    hasLastingValue() {
+      for (const row of slots.rows) if (isVisible(parts, row) && !isLeased(row)) return true
+      return false
+    },
     copies: () => copiesOf(parts),
     spaces: () => spacesOf(parts),
     laggards: () => laggardsOf(parts),
@@ -71,15 +79,14 @@ function itemOf(entry: Entry | undefined): StateItem | undefined {
   return { key, value, version, expiresMs }
 }
 
-/** The items of all rows whose key begins with `prefix`, and that readers see. */
-function matching<Row extends { readonly key: string }, Item>(
+/** The items of the rows that readers see. */
+function seenOf<Row, Item>(
   rows: Iterable<Row>,
-  prefix: string,
   itemOf: (row: Row) => Item | undefined,
 ): readonly Item[] {
   const items: Item[] = []
   for (const row of rows) {
-    const item = row.key.startsWith(prefix) ? itemOf(row) : undefined
+    const item = itemOf(row)
     if (item !== undefined) items.push(item)
   }
   return items

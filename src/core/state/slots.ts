@@ -6,6 +6,7 @@ import { fnv, mix } from '../base/hash.ts'
 import type { KeyChange } from './entry.ts'
 import { type Lattice, type LatticeKind, type Lattices, leaseHolder } from './lattices/index.ts'
 import { type SlotPlace, slotPlace } from './lattices/slot-key.ts'
+import { KeyCount, KeyOrder } from './map-indexes.ts'
 
 /** The slots of one key. */
 export interface SlotRow extends SlotPlace {
@@ -25,6 +26,8 @@ export interface SlotRow extends SlotPlace {
 interface Table extends Space {
   rules: Lattice
   readonly rowByKey: Map<string, Row>
+  order?: KeyOrder<Row> | undefined
+  count?: KeyCount<Row>
 }
 
 /** Mutable inside `Slots`, and nowhere else. */
@@ -118,13 +121,28 @@ export class Slots {
   }
 
   get rows(): Iterable<SlotRow> {
-    const tables = [...this.#tablesByKind.values()].flatMap((byMap) => [...byMap.values()])
-    return tables.flatMap(({ rowByKey }) => [...rowByKey.values()])
+    return this.#rows()
   }
 
-  /** The rows of a map, in no particular order. */
-  of(space: Space): Iterable<SlotRow> {
-    return this.#tableOf(space)?.rowByKey.values() ?? []
+  *#rows(): Generator<Row> {
+    for (const tableByMap of this.#tablesByKind.values())
+      for (const { rowByKey } of tableByMap.values()) yield* rowByKey.values()
+  }
+
+  /** The rows of a map whose keys begin with `prefix`, sorted by key. */
+  of(space: Space, prefix = ''): readonly SlotRow[] {
+    const table = this.#tableOf(space)
+    if (table === undefined) return []
+    table.order ??= new KeyOrder(table.rowByKey.values())
+    return table.order.withPrefix(prefix)
+  }
+
+  /** The keys of a map of registers that have a value at this time, and are not hidden. */
+  count(map: string, wallMs: number, isHidden?: (row: SlotRow) => boolean): number {
+    const table = this.#tableOf({ lattice: 'register', map })
+    if (table === undefined) return 0
+    table.count ??= new KeyCount(table.rowByKey.values())
+    return table.count.at(wallMs, isHidden)
   }
 
   /** A checksum of all permanent values. Members that read the same have the same one. */
@@ -213,6 +231,7 @@ export class Slots {
   #setJoin(row: Row, after: Uint8Array | undefined): RowChange | undefined {
     const before = row.joined
     row.joined = after
+    row.table.count?.follow(row, before)
     if (row.lattice === 'counter') this.#unweighed.add(row)
     else this.#updateSum(row)
     const isSame =
@@ -243,6 +262,8 @@ export class Slots {
     const table = this.#tableOf(place) ?? this.#addTable(place)
     const row = new Row(table, key, place.key, feedKey)
     table.rowByKey.set(row.key, row)
+    table.order?.add(row)
+    if (table.order?.isOutdated) table.order = undefined
     this.#size++
     return row
   }
@@ -256,6 +277,8 @@ export class Slots {
 
   #remove({ table, key }: Row): void {
     table.rowByKey.delete(key)
+    table.order?.noteRemoval()
+    if (table.order?.isOutdated) table.order = undefined
     this.#size--
     if (table.rowByKey.size > 0) return
     this.#tablesByKind.get(table.lattice)?.delete(table.map)

@@ -94,7 +94,7 @@ export interface MapWriteOptions extends OwnWriteOptions {
  */
 export interface SharedMap<In, T = In> {
   readonly name: string
-  /** The number of keys. With a schema it checks all values, and throws as `get` does; `keys().length` is faster then. */
+  /** The number of keys, also of those whose value the schema refuses. */
   readonly size: number
   /**
    * Sets a key. Rejects with `HEARSAY_TOO_LARGE`, `HEARSAY_NO_ROOM`, `HEARSAY_NOT_SHARING`, or `HEARSAY_CLOCK_AHEAD` if

@@ -87,6 +87,7 @@ export class StateOfNode implements Part {
 
   memberChanged(notice: MemberChange): void {
     this.#own.memberChanged(notice)
+    this.catchingUp.memberChanged()
     this.#shared.keyed.newest.membersChanged()
   }
 

@@ -8,7 +8,6 @@ import type { Codec } from '../api/shared-api.ts'
 import type {
   CustomChange,
   MapChange,
-  MapEntry,
   MapMeta,
   MapWriteOptions,
   MultiChange,
@@ -36,24 +35,24 @@ export interface MapCodec<In, T> extends Pick<Codec<T>, 'decode'> {
 
 export interface CodedParts<In, T = In> extends SharedParts {
   readonly codec: MapCodec<In, T>
+  /** The codec neither changes nor keeps the bytes that it decodes, so it needs no copy. */
+  readonly isBuiltIn: boolean
   /** Counts a value that the codec cannot read, and returns the error for the caller. */
   readonly unreadable: (key: string, cause: unknown) => Error
 }
 
 /** A value that cannot be read must not look like a missing one, which the application might overwrite. */
-function open<T>({ codec, unreadable }: CodedParts<never, T>, key: string, bytes: Uint8Array): T {
+function open<T>(parts: CodedParts<never, T>, key: string, bytes: Uint8Array): T {
   try {
-    return codec.decode(bytes)
+    return parts.codec.decode(parts.isBuiltIn ? bytes : copyBytes(bytes))
   } catch (error) {
-    throw unreadable(key, error)
+    throw parts.unreadable(key, error)
   }
 }
 
 // ---- the later write wins ---------------------------------------------------------------
 
 export interface MapParts<In, T> extends CodedParts<In, T> {
-  /** The codec neither changes nor keeps the bytes that it decodes, so it needs no copy. */
-  readonly isBuiltIn: boolean
   readonly selfName: string
   readonly ttlMs: Millis | undefined
   /** Unix time. */
@@ -73,19 +72,20 @@ export function sharedMap<In, T>(parts: MapParts<In, T>, map: string): SharedMap
     checkText('key', key)
     return bytesOf(parts, space, key)
   }
-  const values = (prefix = '') => {
-    checkText('prefix', prefix)
-    return space.keys(prefix).flatMap((key) => {
-      const bytes = find(key)
-      return bytes === undefined ? [] : [open(parts, key, bytes)]
-    })
-  }
   return {
     name: map,
     get size() {
-      return hasSchema ? values().length : space.size
+      return space.size
     },
-    values,
+    values(prefix = '') {
+      checkText('prefix', prefix)
+      const values: T[] = []
+      for (const key of space.keys(prefix)) {
+        const bytes = bytesOf(parts, space, key)
+        if (bytes !== undefined) values.push(open(parts, key, bytes))
+      }
+      return values
+    },
     async set(key, value, options = {}) {
       checkKey(key)
       const present = hasSchema ? () => parts.reads.valueView?.(map, key) : undefined
@@ -126,7 +126,7 @@ export function sharedMap<In, T>(parts: MapParts<In, T>, map: string): SharedMap
       checkText('prefix', prefix)
       return space.list(prefix, entryOf)
     },
-    watch: (options) => space.watch(mapView(entryOf), options),
+    watch: (options) => space.watch(mapView(parts), options),
   }
 }
 
@@ -142,7 +142,7 @@ function updateOp<In, T>(
   present: ValueOf<'register'> | undefined,
 ): SlotOp | undefined {
   const { codec } = parts
-  const value = next(present && open(parts, key, copyBytes(present.value)))
+  const value = next(present && open(parts, key, present.value))
   if (value === undefined) return undefined
   const bytes = (present && codec.edit?.(present.value, value)) ?? codec.encode(value)
   return setOp(parts, options, bytes, present)
@@ -165,20 +165,15 @@ function setOp(
   return { lattice: 'register', kind: 'set', value, endsMs, isEndKept, lease }
 }
 
-/** The encoded value of a key. A codec of the application gets a copy. */
+/** The encoded value of a key, which is no copy. */
 function bytesOf(
-  {
-    checkRead,
-    reads,
-    isBuiltIn,
-  }: Pick<MapParts<never, unknown>, 'checkRead' | 'reads' | 'isBuiltIn'>,
+  { checkRead, reads }: SharedParts,
   space: SharedSpace<'register'>,
   key: string,
 ): Uint8Array | undefined {
   if (reads.valueView === undefined) return space.find(key)?.value.value
   checkRead(space.name)
-  const view = reads.valueView(space.name, key)
-  return isBuiltIn ? view : view && copyBytes(view)
+  return reads.valueView(space.name, key)
 }
 
 function metaOf(register: ValueOf<'register'>, { slots }: SharedItem): MapMeta {
@@ -187,11 +182,14 @@ function metaOf(register: ValueOf<'register'>, { slots }: SharedItem): MapMeta {
   return { writer: writer.name, writtenMs, counter, expiresMs, lease, slots }
 }
 
-function mapView<T>(
-  entryOf: (key: string, value: ValueOf<'register'>, item: SharedItem) => MapEntry<T>,
-): View<'register', Keyed<MapChange<T>>> {
+function mapView<T>(parts: CodedParts<never, T>): View<'register', Keyed<MapChange<T>>> {
   return {
-    set: (key, value, item) => ({ kind: 'set', ...entryOf(key, value, item) }),
+    // Spreading an entry would cost a quarter of a delivery.
+    set(key, register, item) {
+      const { writer, writtenMs, counter, expiresMs, lease, slots } = metaOf(register, item)
+      const value = open(parts, key, register.value)
+      return { kind: 'set', key, value, writer, writtenMs, counter, expiresMs, lease, slots }
+    },
     gone: (key, kind) => ({ kind, key }),
   }
 }

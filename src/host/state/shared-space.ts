@@ -42,12 +42,14 @@ export interface SharedWrite {
 }
 
 export interface SharedParts {
-  readonly reads: Pick<StateReads, 'slot' | 'valueView' | 'map' | 'keys'>
+  readonly reads: Pick<StateReads, 'slot' | 'valueView' | 'map' | 'keys' | 'size'>
   /** Throws while this node lacks the values. A watch needs no such check, since it gets them as changes. */
   readonly checkRead: (name: string) => void
   /** The same, but passes if values are missing for lack of room. */
   readonly checkReady: (name: string) => void
   readonly watchers: Watchers<KeyChange>
+  /** The change that a watch has read last. All watches of a key get the same object, and share one look-up. */
+  readonly lastRead: { change?: KeyChange; item?: SharedItem | undefined }
   /** Gives a write to the core; rejects if it fails. */
   readonly write: (write: SharedWrite) => Promise<Written>
   /** Resolves when this node has the writes that other members have confirmed. */
@@ -104,10 +106,10 @@ export class SharedSpace<K extends SlotValue['kind']> {
     })
   }
 
-  /** The number of keys. */
+  /** The number of keys of a map of registers. */
   get size(): number {
     this.#parts.checkRead(this.name)
-    return this.#unsortedKeys('').length
+    return this.#parts.reads.size(this.name)
   }
 
   /** A key and its value; undefined if there is none. */
@@ -119,7 +121,9 @@ export class SharedSpace<K extends SlotValue['kind']> {
   /** The same from whatever this node holds. */
   held(key: string) {
     const { lattice, map } = this.#space
-    return this.#valued(this.#parts.reads.slot(lattice, map, key))
+    const item = this.#parts.reads.slot(lattice, map, key)
+    if (item === undefined || !isOf(item.value, this.#kind)) return undefined
+    return { item, value: item.value }
   }
 
   /** Keys that begin with `prefix`, sorted. */
@@ -136,14 +140,10 @@ export class SharedSpace<K extends SlotValue['kind']> {
 
   /** The same, also before this node is ready. */
   keysSoFar(): readonly string[] {
-    return this.#unsortedKeys('')
+    return this.#keys('')
   }
 
   #keys(prefix: string): readonly string[] {
-    return this.#unsortedKeys(prefix).toSorted()
-  }
-
-  #unsortedKeys(prefix: string): readonly string[] {
     const { lattice, map } = this.#space
     return this.#parts.reads.keys(lattice, map, prefix)
   }
@@ -155,13 +155,10 @@ export class SharedSpace<K extends SlotValue['kind']> {
   ): readonly R[] {
     this.#parts.checkRead(this.name)
     const { lattice, map } = this.#space
-    return this.#parts.reads
-      .map(lattice, map, prefix)
-      .toSorted((one, other) => (one.key < other.key ? -1 : 1))
-      .flatMap((item) => {
-        const found = this.#valued(item)
-        return found === undefined ? [] : [see(item.key, found.value, item)]
-      })
+    const seen: R[] = []
+    for (const item of this.#parts.reads.map(lattice, map, prefix))
+      if (isOf(item.value, this.#kind)) seen.push(see(item.key, item.value, item))
+    return seen
   }
 
   /** Changes in the form of a handle. */
@@ -182,19 +179,17 @@ export class SharedSpace<K extends SlotValue['kind']> {
     })
   }
 
-  #read<C>(view: View<K, C>, { kind, key }: KeyChange, isInitial: boolean): C | undefined {
+  #read<C>(view: View<K, C>, change: KeyChange, isInitial: boolean): C | undefined {
+    const { kind, key } = change
     if (kind !== 'set') return view.gone(key, kind)
-    const found = this.held(key)
-    if (found !== undefined) return view.set(key, found.value, found.item)
+    const { lastRead, reads } = this.#parts
+    if (lastRead.change !== change) lastRead.item = reads.slot(this.#kind, this.name, key)
+    lastRead.change = change
+    const { item } = lastRead
+    if (item !== undefined && isOf(item.value, this.#kind)) return view.set(key, item.value, item)
     // The key may have changed again by now; then that change follows. Values that the application
     // merges are never deleted, so a missing one could not be merged here.
     return this.#kind === 'custom' && !isInitial ? view.gone(key, 'delete') : undefined
-  }
-
-  #valued(item: SharedItem | undefined) {
-    return item !== undefined && isOf(item.value, this.#kind)
-      ? { item, value: item.value }
-      : undefined
   }
 }
 

@@ -5,7 +5,7 @@ import { HearsayError, type Millis, type Notice } from '../../core/index.ts'
 import type { Codec, CustomOptions, MapOptions, SharedValues } from '../api/shared-api.ts'
 import { checkFunction, checkMapName, checkStateOptions, isObject } from '../base/arguments.ts'
 import type { EffectCalls } from '../base/async/effect-calls.ts'
-import { checkedCodec, codecOf, codecs, isBuiltInCodec } from '../base/codecs.ts'
+import { checkedCodec, codecOf, isBuiltInCodec } from '../base/codecs.ts'
 import { unreadableText } from '../base/failure.ts'
 import { exactJson } from '../base/json.ts'
 import { checkNames } from '../base/option-names.ts'
@@ -19,6 +19,7 @@ import { type LawTrial, type MergeFault, MergeRules } from './custom-merge.ts'
 import { KeyedWrites, type KeyedWritesParts } from './keyed-writes.ts'
 import { MapReaders } from './map-readers.ts'
 import { MapSchema } from './map-schema.ts'
+import { repeatedJsonDecoder } from './repeated-json.ts'
 import {
   type CodedParts,
   type MapCodec,
@@ -55,7 +56,7 @@ export class SharedState implements SharedValues {
   /** The default codec of maps. The core copies the encoded value into a slot, so it needs no buffer of its own. */
   readonly #ownJson: Codec<unknown> = {
     encode: (value) => cutText(exactJson('value', value)),
-    decode: codecs.json().decode,
+    decode: repeatedJsonDecoder(),
   }
   #unreadable = 0
 
@@ -77,6 +78,7 @@ export class SharedState implements SharedValues {
       checkReady: gate.checkRead,
       reads,
       watchers: this.watchers,
+      lastRead: {},
       update,
       write,
     }
@@ -89,9 +91,8 @@ export class SharedState implements SharedValues {
     const codec = this.#mapCodecOf(name, options)
     this.readers.add(name, options.schema ?? codecOf(options.codec).decode, codec.decode)
     const { selfName, unixMs } = this.#parts
-    const isBuiltIn = isBuiltInCodec(codecOf(options.codec))
     const map = sharedMap(
-      { isBuiltIn, selfName, ttlMs, unixMs, ...this.#coded('map', name, codec) },
+      { selfName, ttlMs, unixMs, ...this.#coded('map', name, options.codec, codec) },
       name,
     )
     return this.#parts.effects.followMethods(name, map, 'set', 'delete', 'update')
@@ -100,7 +101,10 @@ export class SharedState implements SharedValues {
   readonly multi = <T>(name: string, options: Pick<MapOptions<T>, 'codec'> = {}) => {
     checkMapName(name)
     checkNames('multi', options)
-    const multi = sharedMulti<T>(this.#coded('multi', name, this.#checked(options.codec)), name)
+    const multi = sharedMulti<T>(
+      this.#coded('multi', name, options.codec, this.#checked(options.codec)),
+      name,
+    )
     return this.#parts.effects.followMethods(name, multi, 'set', 'delete')
   }
 
@@ -108,7 +112,7 @@ export class SharedState implements SharedValues {
     checkMapName(name)
     checkFunction('merge', isObject(options) ? options.merge : options)
     checkNames('custom', options)
-    const coded = this.#coded('custom', name, this.#checked(options.codec))
+    const coded = this.#coded('custom', name, options.codec, this.#checked(options.codec))
     const rules = this.#rulesOf(name, options, coded.codec)
     const check = (bytes: Uint8Array, present: Uint8Array | undefined) => {
       rules.checkValue(bytes)
@@ -218,6 +222,7 @@ export class SharedState implements SharedValues {
   #coded<In, T>(
     type: UnreadableValue['type'],
     map: string,
+    given: Pick<Codec<unknown>, 'decode'> | undefined,
     codec: MapCodec<In, T>,
   ): CodedParts<In, T> {
     const unreadable = (key: string, cause: unknown) => {
@@ -226,7 +231,8 @@ export class SharedState implements SharedValues {
       const text = `${type}(${show(map)}): its schema or codec cannot read ${show(key)} (${unreadableText(cause)}); let all versions accept that value, or overwrite it with set() or delete()`
       return new HearsayError('HEARSAY_CONFIG', text, { cause, problems: problemsOf(cause) })
     }
-    return { codec, unreadable, ...this.#shared }
+    const isBuiltIn = given === undefined || isBuiltInCodec(given)
+    return { codec, isBuiltIn, unreadable, ...this.#shared }
   }
 }
 

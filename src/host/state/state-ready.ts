@@ -55,6 +55,8 @@ export class CatchingUp {
   readonly #vouching: Vouching
   /** The search that runs, or the last one that has failed. */
   #search: Search | undefined
+  /** What `ready` has reached among the present members. Each change of a member replaces this object. */
+  #reached: { peersSynced?: number } = {}
 
   constructor(parts: StateReadyParts) {
     this.#parts = parts
@@ -84,6 +86,11 @@ export class CatchingUp {
     ended.abort(ENDED)
   }
 
+  /** A member that joins or returns may bring values, so the next `ready` compares again. */
+  memberChanged(): void {
+    this.#reached = {}
+  }
+
   /** Rejects after a timeout, unless the values are not `required`. */
   readonly ready = async (options: StateReadyOptions = {}): Promise<StateReady> => {
     const parts = this.#parts
@@ -98,15 +105,19 @@ export class CatchingUp {
     const sync = new LivingSync(parts, left)
     let peersSynced = 0
     let search: Search | undefined
+    const known = () => (parts.lacksRoom() ? undefined : this.#reached.peersSynced)
     try {
-      await parts.joined(left())
-      if (reachablePeers(parts).length > 0) sync.begin()
+      if (known() === undefined) await parts.joined(left())
+      const reached = this.#reached
+      if (known() === undefined && reachablePeers(parts).length > 0) sync.begin()
       await parts.ready(left())
-      if (reachablePeers(parts).length > 0) {
+      peersSynced = known() ?? 0
+      if (peersSynced === 0 && reachablePeers(parts).length > 0) {
         // This node may have begun alone, and met these members later.
         search = this.#searchOf(left, sync)
         await this.#vouching.catchUp(search)
         peersSynced = await sync.finish()
+        reached.peersSynced = peersSynced
         search = undefined
       }
       for (const one of wanted) await present(parts, one, left())

@@ -33,9 +33,10 @@ test('a value of another node that the schema refuses makes the reads throw', as
   await untyped.set('bad', { seats: null })
   await cluster.run(1000)
   const tenants = cluster.node('n1').state.map('tenants', { schema: Tenant })
-  const reads = [() => tenants.get('bad'), () => tenants.has('bad'), () => tenants.size]
+  const reads = [() => tenants.get('bad'), () => tenants.has('bad')]
   for (const read of [...reads, tenants.values, tenants.entries])
     expect(() => read()).toThrow(/cannot read "bad".*seats/)
+  expect(tenants.size).toBe(2)
   expect([tenants.keys(), tenants.get('acme')]).toEqual([['acme', 'bad'], { seats: 3 }])
   await expect(tenants.update('bad', () => ({ seats: 1 }))).rejects.toThrow('cannot read')
 })
