@@ -1,4 +1,5 @@
-// PostgreSQL judges the guide's document service, which runs in three processes.
+// PostgreSQL judges the guide's document service, which runs in three processes, when an owner outlasts its lease.
+// defaults.test.ts takes it through the other faults.
 
 import { cpSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -48,25 +49,7 @@ async function start(): Promise<Example> {
   return pod
 }
 
-const printed = (pattern: RegExp) => pods.flatMap(({ output }) => output.match(pattern) ?? [])
 const saved = () => db.query('SELECT unnest(lines) FROM documents')
-
-test('a rolling deployment fails no edit, and the database has each of them once', async () => {
-  for (const pod of pods) pod.type('type')
-  for (const old of [...pods]) {
-    const fresh = await start()
-    fresh.type('type')
-    await fresh.prints(/^confirmed/, 40)
-    old.type('leave')
-    expect(await old.status(), old.output).toBe(0)
-  }
-  for (const pod of pods.slice(3)) {
-    pod.type('leave')
-    expect(await pod.status(), pod.output).toBe(0)
-  }
-  expect(printed(/^failed.*/gm)).toEqual([])
-  expect((await saved()).sort()).toEqual(printed(/(?<=^confirmed ).*/gm).sort())
-})
 
 test('an owner that is paused beyond its lease overwrites nothing, and the document keeps all confirmed edits', async () => {
   const [owner, other] = pods as [Example, Example]

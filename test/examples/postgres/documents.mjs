@@ -13,8 +13,6 @@ const node = await createNode({
 })
 const pool = new pg.Pool()
 let pausesAt
-let isTyping = false
-let typists = []
 
 /** Freezes this process just before it saves a line. */
 function query(sql, values) {
@@ -22,8 +20,8 @@ function query(sql, values) {
   return pool.query(sql, values)
 }
 
-async function edit(id, line, timeoutMs) {
-  const asking = node.request({ key: id }, 'edit', { id, line }, { timeoutMs })
+async function edit(id, line) {
+  const asking = node.request({ key: id }, 'edit', { id, line }, { timeoutMs: 100_000 })
   console.log(
     await asking.then(
       () => `confirmed ${line}`,
@@ -32,30 +30,12 @@ async function edit(id, line, timeoutMs) {
   )
 }
 
-async function type(typist) {
-  for (let at = 0; isTyping; at++) {
-    await edit(`document ${at % 4}`, `${node.name}-${typist}-${at}`)
-    await new Promise((resolve) => setTimeout(resolve, 20))
-  }
-}
-
 const commands = {
-  edit: (id, line) => edit(id, line, 100_000),
-  type() {
-    isTyping = true
-    typists = [0, 1].map(type)
-  },
+  edit,
   own(id, line) {
     pausesAt = line
     const isOwn = (at) => node.owner(`${id}${at}`, { handler: 'edit' }) === node.name
     console.log(`owns ${id}${Array.from({ length: 100 }, (_, at) => at).find(isOwn)}`)
-  },
-  async leave() {
-    isTyping = false
-    await Promise.all(typists)
-    await node.leave()
-    await pool.end()
-    process.stdin.destroy()
   },
 }
 

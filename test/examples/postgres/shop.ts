@@ -1,4 +1,4 @@
-// The complete service beside three agents and PostgreSQL. A pod is a process on localhost, and
+// The complete service beside PostgreSQL, which is also its store. A pod is a process on localhost, and
 // a release is a folder of migration steps.
 
 import { randomBytes } from 'node:crypto'
@@ -14,6 +14,7 @@ import { Postgres } from './server.ts'
 export const REPORT_EVERY_S = 2
 export const PATIENTLY = { timeout: 120_000, interval: 200 }
 const ITEMS_MAX = 5000
+const HEARSAY_TOKEN = randomBytes(32).toString('hex')
 
 const recipe = (language: string) =>
   page('docs/guide/fencing.md').blocks.find((block) => block.language === language)?.code
@@ -73,22 +74,21 @@ export class Shop implements AsyncDisposable {
   /** The answer to each request, by its item. */
   readonly answers = new Map<string, string>()
   readonly #copy: Copy
-  readonly #key = { HEARSAY_KEY: randomBytes(32).toString('base64') }
+  readonly #env = {
+    HEARSAY_KEY: randomBytes(32).toString('base64'),
+    HEARSAY_TOKEN,
+    DATABASE_URL: 'postgres:///postgres',
+  }
   readonly #processes: Example[] = []
 
   constructor(copy: Copy) {
     this.#copy = copy
   }
 
-  /** Starts the database, the agents, and three pods of release 1. */
+  /** Starts the database, and three pods of release 1. */
   async open(main?: string): Promise<void> {
     await this.db.create()
     await this.db.query(RECORDS)
-    for (const number of [0, 1, 2]) {
-      const flags = `--label shop --bind localhost --join localhost --name store-${number}`
-      const command = `node_modules/.bin/hearsay agent ${flags} --http localhost:${7980 + number} --no-http-token-for-reads`
-      await this.#start(command, {}).prints(/http:\/\//)
-    }
     await this.ready(...[0, 1, 2].map(() => this.start(1, main)))
   }
 
@@ -184,15 +184,16 @@ export class Shop implements AsyncDisposable {
     return await vi.waitFor(find, PATIENTLY)
   }
 
-  /** The calls that wait for the lock of migrations, as an agent reports them. */
+  /** The calls that wait for the lock of migrations, as a serving pod reports them. */
   async waitingToMigrate(): Promise<number> {
-    const response = await fetch('http://localhost:7980/v1/activity?prefix=migrate')
+    const url = `http://localhost:${this.serving[0]?.port}/hearsay/v1/activity?prefix=migrate`
+    const response = await fetch(url, { headers: { authorization: `Bearer ${HEARSAY_TOKEN}` } })
     const { members } = (await response.json()) as Survey
     return members.flatMap(({ locks = [] }) => locks).reduce((sum, { waiting }) => sum + waiting, 0)
   }
 
   #start(command: string, env: Record<string, string>): Example {
-    const process = this.#copy.start(command, { ...this.#key, ...this.db.env, ...env })
+    const process = this.#copy.start(command, { ...this.#env, ...this.db.env, ...env })
     this.#processes.push(process)
     return process
   }
