@@ -39,7 +39,9 @@ const MAJORITY_LOCK = 'hearsay:majority'
 const UNLOCKED =
   'no lock is granted beside a member of 0.10.0, so updates of one key on several members can lose changes until the upgrade is complete'
 
-export interface KeyedWritesParts extends NewestSlotsParts, Pick<StateAsker, 'sync' | 'write'> {
+export interface KeyedWritesParts
+  extends NewestSlotsParts,
+    Pick<StateAsker, 'sync' | 'urgently' | 'write'> {
   readonly bindContext?: BindContext | undefined
   readonly config: Config
   readonly limits: NodeLimits
@@ -166,7 +168,7 @@ export class KeyedWrites {
         writes.push(written)
         turn.settle.resolve({ written: written.then((result) => ended.then(() => result)) })
       }
-      await Promise.allSettled(writes)
+      await this.#parts.urgently(Promise.allSettled(writes))
     }
     const ended: Promise<void> = (async () => {
       await whenReady({})

@@ -36,6 +36,8 @@ export type StateWrite = Extract<Command, { kind: 'state-set' | 'state-delete' |
 export interface StateAsker {
   /** Writes, and waits as the options say; rejects if the write fails. */
   readonly write: (command: StateWrite, options: WriteOptions) => Promise<Written>
+  /** Awaits writes that hold up others, so that they wait for no group of the store. */
+  readonly urgently: (writes: Promise<unknown>) => Promise<unknown>
   readonly sync: (options?: SyncOptions) => Promise<Synced>
   /** Gives the core a command without waiting for the outcome. */
   readonly tell: (command: Command) => void
@@ -74,6 +76,9 @@ export class StateCommands implements StateAsker {
   readonly #busyUntilByCounter = new BoundedMap<string, Millis>(COUNTERS_MAX)
   /** A write has gone to the core since that last learned of a caller that waits. */
   #isUnsent = false
+  /** The same for a write that waits for the next group of the store. */
+  #isUnstored = false
+  #urgentCount = 0
 
   constructor(parts: StateCommandsParts) {
     this.#parts = parts
@@ -111,7 +116,14 @@ export class StateCommands implements StateAsker {
     return outcome
   }
 
+  readonly urgently = (writes: Promise<unknown>): Promise<unknown> => {
+    this.#urgentCount++
+    return writes.finally(() => this.#urgentCount--)
+  }
+
   #hurry(isAlone: boolean): void {
+    if (this.#isUnstored) void this.#parts.storage.confirmed?.(true)
+    this.#isUnstored = false
     if (!this.#isUnsent) return
     this.#isUnsent = false
     this.tell({ kind: 'state-hurry', isInTurn: this.#parts.effects.isInTurn, isAlone })
@@ -139,7 +151,9 @@ export class StateCommands implements StateAsker {
     calls.leave()
     const mayWait = storage.confirmed !== undefined && isKept && calls === this.#awaitedWrites
     if (!mayWait || this.#isHot(command)) return written
-    return storage.confirmed?.(effects.isAwaited)?.then(() => written) ?? written
+    const isUrgent = effects.isAwaited || this.#urgentCount > 0
+    this.#isUnstored = !isUrgent
+    return storage.confirmed?.(isUrgent)?.then(() => written) ?? written
   }
 
   /** Notes an addition. Those to a hot counter would keep a database busy, so they do not wait for it. */

@@ -100,6 +100,7 @@ export class FakeState {
         throw new HearsayError('HEARSAY_TIMEOUT', `${HOLDERS} of ${needed} members hold it`)
       },
       tell: () => {},
+      urgently: (writes) => writes,
       // Without other members, a delete asks nobody.
       ...({ links: {}, writes: {} } as Pick<NodeStateParts, 'links' | 'writes'>),
       config: makeConfig({ name: selfName, advertise: ipv4(127, 0, 0, 1, 7946) }),

@@ -25,6 +25,8 @@ interface Flush {
 }
 
 export class Flushes {
+  /** Called at the end of a flush that callers have given up. */
+  onLate: (() => void) | undefined
   readonly #clock: Clock
   readonly #run: (isUrgent: boolean) => Promise<void> | undefined
   readonly #pause: Deadline
@@ -112,6 +114,7 @@ export class Flushes {
   #end(flush: Flush, hasFailed: boolean): void {
     this.#running.delete(flush)
     this.#isFailing = hasFailed
+    if (flush.isUrgent && !hasFailed && this.#clock.now() >= flush.overdueMs) this.onLate?.()
     // The retry also shows when callers may wait again.
     if (hasFailed) this.plan()
     this.#beginNext()

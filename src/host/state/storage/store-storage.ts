@@ -42,6 +42,8 @@ const PAUSE_MS_MAX = 1000
 const FIRST_REVIEW_MS = 10_000
 const REVIEW_MS = 3_600_000
 const CLOSE_MS = 5000
+const LATE =
+  'state.store has needed over a second, and calls wait no longer for it; check the database, its pool, and the member that writes to it'
 
 export interface StoreStorageParts
   extends StorageParts,
@@ -85,6 +87,7 @@ export class StoreStorage implements Storage {
     this.#pauses = new WaitGroup(clock)
     this.#election = new Deadline(clock, () => this.#elect())
     this.#flushes = new Flushes(clock, (isUrgent) => this.#flush(isUrgent))
+    this.#flushes.onLate = () => warnEachMinute(parts, { writer: this.#writers.first }, LATE)
     this.#posts = new StorePosts(parts, parts.store, () => this.#log !== undefined)
     this.#nextReview = new Deadline(clock, () => void this.#review())
     rows.onChange = () => this.#planRows()

@@ -10,6 +10,7 @@ import {
 } from '../../../../src/testing/index.ts'
 
 import { scheduledRig } from '../../coordination/schedules/rig.ts'
+import { loggerInto } from '../../fake-node.ts'
 
 const DAY = { ttlMs: 86_400_000 }
 
@@ -269,6 +270,17 @@ describe('beside a database in trouble', () => {
     expect(await msOf(cluster, calls)).toBeLessThan(200)
   })
 
+  test('a member logs that its calls have stopped waiting', async () => {
+    const { cluster, store } = await stored(1)
+    const lines: string[] = []
+    const node = cluster.start('next', { logger: loggerInto(lines), state: { store } })
+    await cluster.run(3000)
+    slowDown(cluster, store, 2000)
+    await cluster.complete(node.state.map('flags').set('sale', true))
+    await cluster.run(2000)
+    expect(lines).toContainEqual(expect.stringMatching(/^warn state.store has needed over/))
+  })
+
   test('a claim of one second does not outlast its time', async () => {
     const { cluster, store } = await stored(3)
     await cluster.run(3000)
@@ -353,6 +365,18 @@ describe('the database', () => {
         node.claim(`${node.name} ${turn}`, DAY).catch(() => {})
       expect(await callsAmong(nodes, claim, 100)).toBeLessThanOrEqual(50)
     })
+  })
+
+  test('gets a write at once when it is awaited late, or holds the lock of its key', async () => {
+    const { cluster } = await stored(3)
+    await cluster.run(3000)
+    const late = flagsAt(cluster, 'n1').set('late', true)
+    await cluster.run(50)
+    expect(await msOf(cluster, () => late)).toBeLessThan(50)
+    void flagsAt(cluster, 'n2').update('count', () => 1)
+    await cluster.run(100)
+    const holder = await cluster.complete(cluster.node('n3').holder('hearsay:update flags count'))
+    expect(holder).toBeUndefined()
   })
 
   test('does not grow with deployments, and is left alone by an idle cluster', async () => {
