@@ -33,7 +33,7 @@ import { owners } from './owners.ts'
 import { paths } from './paths.ts'
 import { presence } from './presence.ts'
 import { quorums } from './quorums.ts'
-import { quotas } from './quotas.ts'
+import { drawQuotaPlan, quotas } from './quotas.ts'
 import { relays } from './relays.ts'
 import { requests } from './requests.ts'
 import { routes } from './routes.ts'
@@ -120,7 +120,7 @@ const GROUPS = {
   ],
   causality: [drawSmallPlan, ['causality']],
   stored: [drawStorePlan, ['stored']],
-  quotas: [drawStorePlan, ['quotas']],
+  quotas: [drawQuotaPlan, ['quotas']],
   deployments: [drawDeployment, [...OF_DEPLOYMENTS, 'jobs', 'singletons', 'shards']],
   'slow-start': [drawSlowStart, ['starts']],
   'failed-start': [drawFailedStart, ['starts']],

@@ -3,10 +3,10 @@
 
 import { expressStore, type WindowStore } from 'hearsay/limits'
 import { KNOWN_MS } from '../outages.ts'
-import { pick } from '../plan.ts'
-import { type Call, type MakeWorkload, NEVER, type Run, type World } from '../world.ts'
+import { type Plan, pick } from '../plan.ts'
+import { type Call, type MakeWorkload, NEVER, type Run, votes, type World } from '../world.ts'
 import { isCalm, isOnlyFault, stopsIn } from './conditions.ts'
-import { troublesOf } from './stored.ts'
+import { drawStorePlan, troublesOf } from './stored.ts'
 
 const LIMIT = 8
 const HALF = LIMIT / 2
@@ -25,6 +25,16 @@ interface Client {
   /** Its first hits, and its reset. */
   readonly first: Call<unknown>[]
   readonly later: Hit[]
+}
+
+/** Every second plan begins with a partition of a steady cluster. */
+export function drawQuotaPlan(seed: number, workloads: readonly string[]): Plan {
+  const plan = drawStorePlan(seed, workloads)
+  if (seed % 2 === 1) return plan
+  const kind = seed % 4 === 0 ? 'halves' : 'partition'
+  const later = plan.faults.map((one) => ({ ...one, atMs: one.atMs + 50_000 }))
+  const faults = [{ kind, atMs: 15_000, forMs: 30_000, seed } as const, ...later]
+  return { ...plan, nodes: plan.nodes + 1, faults }
 }
 
 export const quotas: MakeWorkload = (world, random) => {
@@ -105,6 +115,7 @@ function checkClient(
   if (first.length < (kind === 'reset' ? 2 : 1) || first.some(({ error }) => error)) return
   const [beginMs, spreadMs] = [first[0]?.atMs ?? 0, lastMs(first) + SPREAD_MS + world.slackMs]
   const isKept =
+    !first.some(({ run }) => isLoneWorker(world, run)) &&
     isSteady(world, beginMs, spreadMs) &&
     world.stops.every(({ atMs, endMs }) => atMs > lastMs(first) || endMs < beginMs) &&
     troubles.every(({ fromMs, toMs }) => fromMs > spreadMs || toMs < beginMs)
@@ -119,7 +130,7 @@ function checkClient(
       const check = isAfterStop(hit)
         ? 'refusal outlasts a full stop'
         : isCalm(world, hit.atMs, hit.settledMs)
-          ? 'refused client stays refused'
+          ? 'refusal holds beside a store'
           : 'refusal outlasts an outage'
       world.checkThat(check, 'restart', hit, !passes(hit), `counts ${hit.value} after a refusal`)
     }
@@ -167,6 +178,12 @@ function isOnlySplit(world: World, hits: readonly Hit[]): boolean {
   if (outage === undefined || outage.toMs < toMs || world.plan.splitBrain) return false
   const isSplit = outage.kind === 'partition' || outage.kind === 'halves'
   return isSplit && outage.fromMs + CUT_KNOWN_MS <= fromMs && isOnlyFault(world, outage, toMs)
+}
+
+/** A worker that starts while no other member runs is a cluster of its own, which later members cannot find. */
+function isLoneWorker({ runs }: World, run: Run): boolean {
+  const wasThere = (one: Run) => votes(one) && one.startMs <= run.startMs && one.endMs > run.startMs
+  return run.role === 'worker' && !runs.some(wasThere)
 }
 
 /** A worker keeps no counts, and an agent has them only in place of missing services. */
