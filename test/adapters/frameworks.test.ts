@@ -117,7 +117,15 @@ describe.each(FRAMEWORKS)('$name', (framework) => {
   }
 
   beforeAll(async () => {
-    seed = await createNode({ label: 'shop', keyring: [KEY], bind: '127.0.0.1:0', logger: false })
+    // It would otherwise bring the counts of the framework before.
+    const state = { durability: 'none' } as const
+    seed = await createNode({
+      label: 'shop',
+      keyring: [KEY],
+      bind: '127.0.0.1:0',
+      logger: false,
+      state,
+    })
     const gossip = { HEARSAY_KEY: KEY, HEARSAY_BIND: '127.0.0.1:0', HEARSAY_JOIN: seed.address }
     app = new App(framework, { REPORT_AT: '* * * * * *', ...gossip })
   })

@@ -1,6 +1,8 @@
 // The example of a shared rate limit: it holds over three servers, also for requests at once.
 
+import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { stateIn } from '../systems.ts'
 import { Copy } from './support/copy.ts'
 
 const copy = new Copy('limits')
@@ -13,7 +15,9 @@ test('the commands of its page count 30 requests that pass, and 30 that do not',
 })
 
 test('exactly 30 of 120 requests at once pass three servers', async () => {
-  await using servers = copy.start('npm start', { PORTS: '0,0,0' })
+  // The usual folder still has the count of the test before.
+  const state = stateIn(join(copy.folder, 'state'))
+  await using servers = copy.start('npm start', { PORTS: '0,0,0', ...state })
   const urls = await servers.prints(/(http:\S+)/, 3)
   const requests = Array.from({ length: 40 }, () => urls).flat()
   const statuses = await Promise.all(requests.map(async (url) => (await fetch(url)).status))
