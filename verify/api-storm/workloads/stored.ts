@@ -208,6 +208,8 @@ export function troublesOf({ database, outages, runs, slackMs, stops }: World): 
 /** The end of the first stop of all members that this call must outlast. */
 function restartAfter(world: World, troubles: readonly Period[], call?: Call<unknown>): number {
   if (call === undefined || call.error !== undefined) return NEVER
+  // A virtual kill ends the waits of its process, whose results no real caller would get.
+  if (call.run.isKilled && call.settledMs >= call.run.exitMs) return NEVER
   const isDisturbed = troubles.some(
     ({ fromMs, toMs }) => fromMs <= call.settledMs && toMs + RECOVERED_MS >= call.atMs,
   )
