@@ -79,7 +79,7 @@ async function play(
 /** Each rule reports its own failure. */
 async function judge(from: number): Promise<void> {
   const { failures, serving } = service
-  const [endMs, failed] = [Date.now(), failures.length]
+  const [missed, failed] = [service.missedSoFar(), failures.length]
   const settled = (read: () => Promise<unknown>, value: unknown, rule: string) =>
     expect
       .poll(read, { ...PATIENTLY, message: rule })
@@ -94,7 +94,7 @@ async function judge(from: number): Promise<void> {
   const lostFlags = async (pod: Pod) =>
     lacking(confirmed('/flags/'), await service.ask('/flags', pod))
   await Promise.all([
-    settled(() => service.missedNights(endMs), [], 'missed runs'),
+    settled(missed, [], 'missed runs'),
     ...serving.map((pod) => settled(() => lostFlags(pod), [], 'lost flags')),
     ...serving.map((pod) => settled(() => service.ask('/price/tea', pod), price, 'cached price')),
   ])

@@ -6,7 +6,9 @@ import { once } from 'node:events'
 import { get, type IncomingMessage } from 'node:http'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, vi } from 'vitest'
+import { Random } from '../../../src/core/index.ts'
 import type { Copy } from '../support/copy.ts'
 import type { Example } from '../support/example.ts'
 import type { Host } from './hosts.ts'
@@ -40,11 +42,11 @@ export class Billing implements AsyncDisposable {
   readonly #db: Postgres
   readonly #hosts: readonly Host[]
   readonly #key = randomBytes(32).toString('base64')
+  readonly #random = new Random(1)
   readonly #pods: Pod[] = []
   readonly #open = new Map<Promise<unknown>, Pod>()
   /** The periods without a scheduler. */
   readonly #stops: { readonly fromMs: number; toMs: number }[] = []
-  #clients: NodeJS.Timeout | undefined
   #rounds = 0
 
   constructor(copy: Copy, db: Postgres, hosts: readonly Host[]) {
@@ -100,7 +102,7 @@ export class Billing implements AsyncDisposable {
   /** Resolves with the answer; undefined after a failure or a refusal. */
   ask(
     path: string,
-    pod = this.serving[Math.floor(Math.random() * this.serving.length)],
+    pod = this.serving[this.#random.below(this.serving.length || 1)],
   ): Promise<unknown> {
     if (pod === undefined) return Promise.resolve(undefined)
     const answer = this.#ask(path, pod)
@@ -134,8 +136,9 @@ export class Billing implements AsyncDisposable {
   }
 
   async underLoad(action: () => Promise<void>): Promise<void> {
-    this.#clients = setInterval(() => void this.round(), ROUND_MS)
-    await action().finally(() => clearInterval(this.#clients))
+    const ended = action().then(() => true)
+    do void this.round()
+    while (!(await Promise.race([ended, sleep(ROUND_MS, false)])))
     await Promise.all(this.#open.keys())
   }
 
@@ -166,17 +169,17 @@ export class Billing implements AsyncDisposable {
     return vi.waitFor(find, { ...PATIENTLY, interval: 10 })
   }
 
-  /** The nights up to now that have no charge, although they have begun or had a scheduler. */
-  async missedNights(untilMs: number): Promise<readonly number[]> {
+  /** Lists, at each call, the nights up to this moment that have no charge, although they have begun or had a scheduler. */
+  missedSoFar(): () => Promise<readonly number[]> {
+    const untilMs = Date.now()
     const sql = `SELECT generate_series(min(night), ${untilMs}, ${NIGHT_MS}) FROM charges EXCEPT SELECT night FROM charges`
     const isDue = (night: number) =>
       this.output.includes(`begins ${night}`) ||
       !this.#stops.some(({ fromMs, toMs }) => fromMs <= night && night <= toMs)
-    return (await this.#db.query(sql)).map(Number).filter(isDue)
+    return async () => (await this.#db.query(sql)).map(Number).filter(isDue)
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    clearInterval(this.#clients)
     for (const { process } of this.#pods) process.signal('SIGKILL')
     await Promise.all(this.#pods.map(({ process }) => process.status()))
   }
