@@ -196,7 +196,7 @@ export class Shard {
   #sortOut(): KeyedCall | undefined {
     if (this.#state === 'reporting' || this.#state === 'closed') return undefined
     const tenure = this.#tenure
-    const lacking = [...this.#waiting].filter(({ name }) => !tenure?.leaseByName.has(name))
+    const lacking = [...this.#waiting].filter(({ name }) => !tenure?.hasLease(name))
     const wanted = new Set<string>()
     for (const call of lacking)
       if (!wanted.has(call.name) && this.#isReason(call)) wanted.add(call.name)
@@ -304,7 +304,7 @@ export class Shard {
 
   #admit(call: KeyedCall): void {
     const tenure = this.#isOpenTo(call) ? this.#tenure : undefined
-    const hasLease = tenure?.leaseByName.has(call.name)
+    const hasLease = tenure?.hasLease(call.name)
     const queue = hasLease ? this.#lineOf(call) : this.#waiting
     if (queue === undefined) this.#run(call, tenure as Tenure)
     else if (call.wait(() => this.#forget(call))) queue.add(call)

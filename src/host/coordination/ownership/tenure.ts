@@ -21,6 +21,7 @@ export class Tenure {
   isResigned = false
   /** Not the signal of a lease, which aborts as soon as the node begins to leave. */
   readonly #abort = new AbortController()
+  #lastName: string | undefined
   #setId: string
   #setLease: Lease
 
@@ -41,6 +42,12 @@ export class Tenure {
   /** Reading it checks the time, which may end a lease. */
   get isLost(): boolean {
     return this.leases.some(({ loss }) => loss !== undefined)
+  }
+
+  /** No lease is ever removed. The map of one of a thousand shards is rarely in the CPU's cache, so the last name is kept. */
+  hasLease(name: string): boolean {
+    if (name !== this.#lastName && this.leaseByName.has(name)) this.#lastName = name
+    return name === this.#lastName
   }
 
   covers({ id }: HandlerSet): boolean {
