@@ -78,7 +78,7 @@ describe('a call that waits for virtual time', () => {
   })
 
   test.each<[string, (node: Node) => Promise<unknown>]>([
-    ['node.lock', (node) => node.lock('k', () => {})],
+    ['node.lock', (node) => node.lock('k', () => {}, { quorum: 2 })],
     ['node.leave', (node) => node.leave()],
     ['node.channel(…).send', (node) => node.channel('c').send('n2', 'x')],
     ['node.topic(…).publish', (node) => node.topic('t').publish('x')],
