@@ -132,7 +132,7 @@ export interface NodeOnce {
   /**
    * Keeps a task running on one of the members that make this call. The task stays here until its signal aborts, even if
    * `run` returns earlier. If `run` throws, the error is logged, and the task starts again after 1 to 30 seconds. Returns a
-   * function that stops it on this node, and resolves when `run` has ended. So `run` must not await that function.
+   * function that stops it on this node, and resolves when `run` has ended, or at once if `run` awaits it.
    * @example
    * const stop = node.singleton('poller', ({ signal }) => {
    *   const timer = setInterval(() => console.log('polling'), 1000)

@@ -3,6 +3,7 @@
 
 import { BACK_OFF_MS_MAX, backOffMs } from '../../core/base/back-off.ts'
 import type { NodeOnce, OnceRun, SingletonOptions } from '../api/once-api.ts'
+import { awaitAs, isAwaitedBy } from '../base/async/awaiters.ts'
 import { bindContext } from '../base/async/context.ts'
 import { onAbort } from '../base/async/on-abort.ts'
 import type { Activity } from '../reports/activity/activity.ts'
@@ -50,7 +51,10 @@ export class Singletons {
     const running = this.#keepRunning(task)
     return async () => {
       stop.abort()
-      this.#leaseByTask.get(task)?.abort(stop.signal.reason)
+      const lease = this.#leaseByTask.get(task)
+      lease?.abort(stop.signal.reason)
+      // A task that waited for its own end would keep the key for ever.
+      if (lease !== undefined && (await isAwaitedBy(this.#awaiterOf(lease)))) return
       await running
     }
   }
@@ -65,6 +69,10 @@ export class Singletons {
       if (!this.#mayRun(task))
         lease.abort(new Error(`singleton ${task.name}: this node no longer has the tags`))
     }
+  }
+
+  #awaiterOf({ token }: Lease): string {
+    return `singleton ${this.#parts.leases.host.processId}-${token}`
   }
 
   #mayRun({ options, stopped }: Task): boolean {
@@ -104,7 +112,7 @@ export class Singletons {
     const startMs = clock.now()
     const end = this.#parts.activity.jobs.beginRun('singleton', task.name)
     try {
-      await task.run({ signal, token })
+      await awaitAs(this.#awaiterOf(lease), () => task.run({ signal, token }))
       if (!signal.aborted) await new Promise<void>((resolve) => onAbort(signal, resolve))
       end(lease.loss === undefined ? 'succeeded' : 'interrupted')
     } catch (error) {

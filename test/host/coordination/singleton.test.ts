@@ -129,3 +129,58 @@ test('it does not wait in line at a suspected holder', async () => {
   await cluster.until(() => cluster.nodes.every((node) => node.metrics().suspicions_total === 1))
   await cluster.until(() => runs.length === 1, { withinMs: 2500 })
 })
+
+type Stop = () => Promise<void>
+
+test.each<[string, (stop: Stop) => Promise<unknown>]>([
+  ['awaits it', async (stop) => void (await stop())],
+  ['returns it', async (stop) => stop()],
+  ['awaits it beside other work', (stop) => Promise.all([stop(), Promise.resolve()])],
+  ['awaits it through 50 calls', (stop) => through(50, stop)],
+])('a task steps down if it calls stop and %s', async (_, stepDown) => {
+  await using cluster = await simCluster({ nodes: 3 })
+  const steps: string[] = []
+  const stop: Stop = cluster.node('n1').singleton('poller', async () => {
+    await new Promise<void>((done) => cluster.after(10_000, done))
+    await stepDown(stop)
+    await new Promise<void>((done) => cluster.after(1000, done))
+    steps.push('n1 ends')
+  })
+  await cluster.run(5000)
+  cluster.node('n2').singleton('poller', () => void steps.push('n2 begins'))
+  await cluster.run(15_000)
+  expect(steps).toEqual(['n1 ends', 'n2 begins'])
+})
+
+async function through(calls: number, stop: Stop): Promise<void> {
+  await (calls === 0 ? stop() : through(calls - 1, stop))
+}
+
+test('stop waits for the end of a task that has called it without waiting', async () => {
+  await using cluster = await simCluster({ nodes: 1 })
+  const steps: string[] = []
+  const stop: Stop = cluster.node('n1').singleton('poller', async () => {
+    void stop().then(() => steps.push('stopped'))
+    await new Promise<void>((done) => cluster.after(1000, done))
+    steps.push('ended')
+  })
+  await cluster.run(10_000)
+  expect(steps).toEqual(['ended', 'stopped'])
+})
+
+test('a task that awaits the stop of another task waits for its end', async () => {
+  await using cluster = await simCluster({ nodes: 1 })
+  const { singleton } = cluster.node('n1')
+  const steps: string[] = []
+  const stop = singleton('poller', async () => {
+    await new Promise<void>((done) => cluster.after(5000, done))
+    steps.push('ended')
+  })
+  singleton('guard', async () => {
+    await new Promise<void>((done) => cluster.after(1000, done))
+    await stop()
+    steps.push('stopped')
+  })
+  await cluster.run(15_000)
+  expect(steps).toEqual(['ended', 'stopped'])
+})
