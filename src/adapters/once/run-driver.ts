@@ -16,7 +16,7 @@ import { beginSpan, type DueRun, fieldsOf, keyOf, runJob } from './job-run.ts'
 import type { ScheduleOptions } from './options.ts'
 import { type Candidate, firstState, next, type RunEvent, type RunState } from './run-state.ts'
 
-/** How long members remember that a run has ended; their clocks may differ by as much. It must exceed `NOTE_MS`. */
+/** How long the key of a finished run stays taken; later ticks find the run in its history. It must exceed `NOTE_MS`. */
 const REMEMBERED_MS = 300_000
 /** How long a tick waits for a decision. It outlasts a stall of the council, and `once` allows half of the key's time. */
 const DECIDE_MS = REMEMBERED_MS / 2

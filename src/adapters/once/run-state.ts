@@ -75,7 +75,7 @@ const REPEATS_MAX = 100
 /** A wait rejects with these codes when this node stops. */
 export const STOP_CODES: readonly unknown[] = ['HEARSAY_LEFT', 'HEARSAY_CLOSED']
 const TOO_LATE =
-  'this tick, or the decision on it, came so late that its run, or ten later ones, have begun elsewhere; see `hearsay jobs`'
+  'this tick, or the decision on it, came so late that its run, or ten later ones, have begun elsewhere; see `hearsay jobs`, and compare the clocks'
 
 export function firstState(role: Role, takeOver: boolean, hasInterval: boolean): RunState {
   const at: Step = { step: role === 'runs' ? 'compare' : 'watch' }
@@ -165,7 +165,8 @@ function afterNote(state: RunState, status: RunStatus, candidate: Candidate): Ru
   // The seats may lack its end: after a stall, or if a member of 0.10.0 has run it.
   if (status.isOver) return { ...state, at: { step: 'finish' } }
   const seemsNew = state.role === 'runs' && status.runner === undefined
-  if (seemsNew && status.mayHaveRun) {
+  // A tick of a slow clock looks punctual. Later runs prove nothing then, since their clock may have been far ahead.
+  if ((seemsNew && status.mayHaveRun) || (state.role === 'runs' && status.hasRun)) {
     const error = new HearsayError('HEARSAY_TIMEOUT', TOO_LATE, { reason: 'busy' })
     return { ...state, at: { step: 'finish', failure: { error } } }
   }

@@ -92,6 +92,13 @@ export function mayHaveRun({ runs }: JobRecord, plannedMs: Millis): boolean {
   return later.length >= RECENT_MAX || runs.some((run) => run.plannedMs === plannedMs)
 }
 
+/** Whether a run for this time has returned or thrown, so that it must not be repeated. */
+export function hasFinished({ runs }: JobRecord, plannedMs: Millis): boolean {
+  return runs.some((run) => run.plannedMs === plannedMs && isFinished(run))
+}
+
+const isFinished = ({ result }: Run) => result === 'succeeded' || result === 'failed'
+
 /** A loss is kept apart, because it may turn out to be wrong, and the failure before it counts again then. */
 const SHOWN_RESULTS: readonly (readonly Run['result'][])[] = [
   ['succeeded'],
@@ -120,7 +127,7 @@ export function secondRunsOf(known: JobRecord, news: JobRecord): readonly (reado
 
 function hasSecondRun(runs: readonly Run[], plannedMs: Millis): boolean {
   const begun = begunOf(runs, plannedMs)
-  const finished = begun.filter(({ result }) => result === 'succeeded' || result === 'failed')
+  const finished = begun.filter(isFinished)
   const isUncounted = (run: Run) => begun.some((one) => one !== run && !areCounted(one, run))
   return finished.length > 1 || begun.some(isUncounted)
 }

@@ -24,7 +24,7 @@ import { ASK_MS } from '../hand-over/times.ts'
 import { type Follower, Followers } from './followers.ts'
 import { Histories } from './histories.ts'
 import { Hold, type HoldParts, type Role } from './hold.ts'
-import { mayHaveRun } from './job-record.ts'
+import { hasFinished, mayHaveRun } from './job-record.ts'
 import { type Note, type PlannedRun, REPLICAS, readNotes, writeNotes } from './run-notes.ts'
 import { ScheduleTable } from './schedule-table.ts'
 
@@ -182,7 +182,9 @@ export class OpenRuns implements Part {
     await this.table.arrived()
     const merged = this.table.notes.find(note, this.now()) ?? note
     const record = this.table.records.get(note.job, this.now())
-    return [record && mayHaveRun(record, note.plannedMs) ? { ...merged, mayHaveRun: true } : merged]
+    if (record === undefined || !mayHaveRun(record, note.plannedMs)) return [merged]
+    const hasRun = hasFinished(record, note.plannedMs) || undefined
+    return [{ ...merged, mayHaveRun: true, hasRun }]
   }
 
   async #openHere(): Promise<readonly Note[]> {

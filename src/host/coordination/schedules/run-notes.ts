@@ -38,6 +38,8 @@ export interface RunStatus extends RunCounts, Pick<PlannedRun, 'runner'> {
   readonly isOver: boolean
   /** Set in answers: the record of the job has this run, or may have dropped it. Notes of ended runs are dropped sooner. */
   readonly mayHaveRun?: true | undefined
+  /** Set in answers: the record has this run as finished. */
+  readonly hasRun?: true | undefined
 }
 
 export interface Note extends PlannedRun, RunStatus {
@@ -122,6 +124,7 @@ export function joined(known: Note, note: Note): Note {
     isOver: known.isOver || note.isOver,
     isLost: known.isLost || note.isLost,
     mayHaveRun: known.mayHaveRun ?? note.mayHaveRun,
+    hasRun: known.hasRun ?? note.hasRun,
     untilMs: Math.max(known.untilMs, note.untilMs),
   }
 }
@@ -152,6 +155,7 @@ export function readNotes(value: unknown, nowMs: Millis): readonly Note[] {
       ageMs = 0,
       isLost,
       mayHaveRun,
+      hasRun,
       runner,
       starts = 0,
       leaves = 0,
@@ -169,6 +173,7 @@ export function readNotes(value: unknown, nowMs: Millis): readonly Note[] {
       isOver: isOver === true,
       isLost: isOver === true && isLost === true,
       mayHaveRun: mayHaveRun === true || undefined,
+      hasRun: hasRun === true || undefined,
       untilMs: nowMs + numberOf(ttlMs, 0, NOTE_MS),
     }
   })
