@@ -44,6 +44,7 @@ import { StateCommands } from './state/state-commands.ts'
 import { storageOf } from './state/storage/node-storage.ts'
 import type { Storage } from './state/storage/storage.ts'
 import { StoredRows } from './state/storage/stored-rows.ts'
+import { StoredTags } from './state/storage/stored-tags.ts'
 
 /**
  * Alarms may come late by this part of the shortest interval, and at most by `GRID_MS_MAX`. A
@@ -201,7 +202,9 @@ function addSharing(parts: ReturnType<typeof addMessaging>) {
   messenger.sessionLost.on((name) => coordination.sessionLost(name))
   const state = stateOf(parts, coordination, storage)
   const presence = presenceOf({ ...parts, state })
-  return { ...parts, state, storage, storageMemberSeen: memberSeen, coordination, presence }
+  const storedTags = new StoredTags({ clock: parts.clock, rows, request, onRequest })
+  const stored = { storage, storageMemberSeen: memberSeen, storedTags }
+  return { ...parts, ...stored, state, coordination, presence }
 }
 
 function stateOf(

@@ -46,6 +46,7 @@ import type { NodeParts } from './node-parts.ts'
 import { ACTIVITY, type Activity } from './reports/activity/activity.ts'
 import { attachTracing } from './reports/activity/tracing.ts'
 import { Runtime } from './runtime.ts'
+import { STORED_TAGS, type StoredTags } from './state/storage/stored-tags.ts'
 
 export type { NodeParts }
 
@@ -104,6 +105,7 @@ class Hearsay implements Node {
   readonly [TABLES]: Tables
   readonly [COUNTS]: Counts
   readonly [OPEN_RUNS]: OpenRuns
+  readonly [STORED_TAGS]: StoredTags
   readonly [ACTIVITY]: Activity
   readonly [REPORT_ERROR]: (error: unknown, subject: string) => void
   readonly channel: Node['channel']
@@ -167,6 +169,7 @@ class Hearsay implements Node {
     this[TABLES] = tables
     this[COUNTS] = parts.coordination.counts
     this[OPEN_RUNS] = parts.coordination.openRuns
+    this[STORED_TAGS] = parts.storedTags
     this[ACTIVITY] = messenger.activity
     this.presence = parts.presence
     this.join = new CallTable(limits, 'join').counted(this.#join)

@@ -149,9 +149,19 @@ test('a server that starts later renews the revalidated pages, and keeps the oth
   const expected = { ...allWith(RENEWED, 'late'), ...allWith(UNTOUCHED, 'built') }
   await expect.poll(() => shown(late), SOON).toEqual(expected)
   expect(await shown(late, ['/new/1'])).toEqual({ '/new/1': 'late' })
+  await late.stop()
 })
 
 test('on SIGTERM a server leaves, and ends with the status of a server without hearsay', async () => {
   expect(await one.stop('SIGTERM')).toEqual(await alone.stop('SIGTERM'))
   await expect.poll(() => node.members({ name: 'one' })[0]?.status, SOON).toBe('left')
+})
+
+test('after all servers have stopped, one with the files of the build renews the revalidated pages', async () => {
+  await other.stop('SIGTERM')
+  rmSync(`${FOLDER}/other`, { recursive: true })
+  writeFileSync(DATA, 'again')
+  const again = await start('other')
+  const expected = { ...allWith(RENEWED, 'again'), ...allWith(UNTOUCHED, 'built') }
+  await expect.poll(() => shown(again), SOON).toEqual(expected)
 })

@@ -1,12 +1,12 @@
 // The contract of Next.js with its cache handlers, on three nodes in virtual time.
 
-import { expect, test, vi } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import type { EndPages } from '../../src/adapters/next/built-in-cache.ts'
 import type { CacheEntry } from '../../src/adapters/next/cached-values.ts'
 import { type NextCacheHandler, valueHandler } from '../../src/adapters/next/handler.ts'
 import { Revalidations } from '../../src/adapters/next/revalidations.ts'
 import type { Node } from '../../src/host/api/node-api.ts'
-import { type SimCluster, simCluster } from '../../src/testing/index.ts'
+import { type SimCluster, simCluster, virtualStore } from '../../src/testing/index.ts'
 
 const MEBIBYTE = 1_048_576
 
@@ -162,4 +162,92 @@ test('a full table of tags ends all values and pages, with a warning', async () 
   expect(await textOf(server)).toBeUndefined()
   expect(server.ended).toEqual([[['_N_T_/layout'], undefined]])
   expect(warning).toHaveBeenCalledWith(expect.stringContaining('revalidated tags is full'))
+})
+
+describe('after a stop of all members', () => {
+  const DAY_MS = 86_400_000
+  const AT_ONCE = { expire: 0 }
+
+  /** The first member runs another service, and so writes the store. */
+  async function withStore() {
+    const options = { logger: false, state: { store: virtualStore() } } as const
+    const cluster = await simCluster({ nodes: 1, options })
+    onTestFinished(() => cluster.complete(cluster.close()))
+    let starts = 0
+    const startNode = async () => {
+      const node = cluster.start(`later-${++starts}`, options)
+      await cluster.complete(node.ready())
+      return node
+    }
+    const start = async (build = 'a', days = 0) => {
+      const server = serverOf(cluster, await startNode(), { build, aheadMs: days * DAY_MS })
+      await cluster.complete(server.refreshTags())
+      return server
+    }
+    const killAll = async () => {
+      await cluster.run(1000)
+      for (const name of cluster.names) cluster.kill(name)
+      await cluster.run(60_000)
+    }
+    return { cluster, killAll, start, startNode }
+  }
+
+  test('a server ends the pages of revalidated tags before its first request', async () => {
+    const { cluster, killAll, start } = await withStore()
+    const author = await start()
+    await cluster.complete(author.updateTags(['tea']))
+    await cluster.complete(author.updateTags(['milk'], {}))
+    await cluster.complete(author.updateTags(['x'.repeat(2000)]))
+    await cluster.complete(author.updateTags(['odd'], { expire: Number.NaN }))
+    await killAll()
+    expect((await start()).ended).toEqual([
+      [['tea'], AT_ONCE],
+      [['milk', 'odd'], {}],
+    ])
+  })
+
+  test('it also does so if a member of another service has read the store', async () => {
+    const { cluster, killAll, start, startNode } = await withStore()
+    await cluster.complete((await start()).updateTags(['tea']))
+    await killAll()
+    await startNode()
+    await cluster.run(5000)
+    expect((await start()).ended).toEqual([[['tea'], AT_ONCE]])
+  })
+
+  test('an old revalidation counts for the builds that have applied it, and for no other', async () => {
+    const { cluster, killAll, start } = await withStore()
+    await cluster.complete((await start('a')).updateTags(['tea']))
+    await start('b')
+    const counts = []
+    for (const build of ['c', 'b', 'a']) {
+      await killAll()
+      counts.push((await start(build, 400)).ended.length)
+    }
+    expect(counts).toEqual([0, 1, 1])
+  })
+
+  test('the revalidations of a replaced build are dropped, and those of the current one stay', async () => {
+    const { cluster, killAll, start } = await withStore()
+    await cluster.complete((await start('a')).updateTags(['of a']))
+    await killAll()
+    await cluster.complete((await start('b', 2)).updateTags(['old']))
+    await killAll()
+    await cluster.complete((await start('b', 30)).updateTags(['new']))
+    await killAll()
+    expect((await start('a', 60)).ended).toEqual([])
+    await killAll()
+    expect((await start('b', 60)).ended).toEqual([[['old', 'new'], AT_ONCE]])
+  })
+
+  test('a table that was full ends all pages, and the tags since', async () => {
+    const { cluster, killAll, start } = await withStore()
+    using _ = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
+    const author = await start()
+    await cluster.complete(author.updateTags(['early']))
+    await cluster.complete(author.updateTags(['x'.repeat(17 * MEBIBYTE)]))
+    await cluster.complete(author.updateTags(['late']))
+    await killAll()
+    expect((await start()).ended).toEqual([[['_N_T_/layout', 'late'], AT_ONCE]])
+  })
 })

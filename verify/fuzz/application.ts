@@ -41,6 +41,7 @@ const RARE_REQUESTS = {
     { job: 'other', plannedMs: 0, ttlMs: 1000, ageMs: 5, starts: 1, leaves: 1, runner: 'gone' },
   ],
   'hearsay:schedule-history': '"other"',
+  'hearsay:stored-tags': { build: 'a', afterVersion: 0 },
   'hearsay:await-table': 'limits',
   'hearsay:caught-up': '',
   'hearsay:founded': '',

@@ -1,12 +1,13 @@
 // Applies the revalidations of all servers to this one. Each travels as an event; `catch-up.ts`
-// fetches those that this server has missed.
+// fetches those that this server has missed. The node stores them.
 
 import type { Node } from '../../host/api/node-api.ts'
 import type { Clock } from '../../host/index.ts'
+import { ALL_TAGS, type StoredTags, storedTagsOf } from '../../host/state/storage/stored-tags.ts'
 import { warn } from '../warn.ts'
 import type { EndPages } from './built-in-cache.ts'
 import { CatchUp } from './catch-up.ts'
-import { ALL_TAGS, type Durations, type Revalidation, TagTable } from './tag-table.ts'
+import { type Durations, type Revalidation, TagTable } from './tag-table.ts'
 
 const EVENT = 'next:tags'
 /** All pages of the App Router have the tag of its root layout. */
@@ -29,6 +30,7 @@ export class Revalidations {
   /** Rejects if the node does not start, so that Next.js reports it with each request. */
   readonly ready: Promise<void>
   readonly #parts: RevalidationsParts
+  #stored: StoredTags | undefined
   #last: { readonly call: string; readonly done: Promise<void> } | undefined
 
   constructor(parts: RevalidationsParts) {
@@ -61,18 +63,21 @@ export class Revalidations {
 
   #listen(node: Node): Promise<void> {
     const { build, clock } = this.#parts
+    const stored = storedTagsOf(node)
+    this.#stored = stored
+    this.#store(this.table.list())
     node.on('user', async ({ name, text, author }) => {
       if (name !== EVENT || author === node.name) return
       const { tags, durations, version } = JSON.parse(text)
       await this.#apply([{ tags, durations, version }])
     })
     const apply = (missed: readonly Revalidation[]) => this.#apply(missed)
-    const catchUp = new CatchUp({ node, build, now: clock.now, table: this.table, apply })
+    const catchUp = new CatchUp({ node, build, now: clock.now, table: this.table, stored, apply })
     return new Promise((resolve) => {
       clock.alarm(resolve).set(clock.now() + READY_WITHIN_MS)
       // `ready` rejects only if the node ends first.
       void node.ready().then(
-        () => catchUp.withAll().then(resolve),
+        () => catchUp.atStart().then(resolve),
         () => resolve(),
       )
     })
@@ -85,6 +90,7 @@ export class Revalidations {
       const newest = this.table.list().reduce((most, one) => Math.max(most, one.version), 0)
       return await this.#apply([{ tags: [ALL_TAGS], version: newest }])
     }
+    this.#store(revalidations)
     // Few calls, since early versions of Next.js write a file with all tags for each.
     const tagsByDurations = new Map<string, string[]>()
     for (const { tags, durations } of revalidations) {
@@ -96,6 +102,11 @@ export class Revalidations {
     for (const [key, tags] of tagsByDurations) {
       await this.#parts.endPages(tags, JSON.parse(key).durations)
     }
+  }
+
+  #store(revalidations: readonly Revalidation[]): void {
+    for (const { tags } of revalidations)
+      for (const tag of tags) this.#stored?.keep(this.table.lastOf(tag), this.#parts.build ?? '')
   }
 
   #nextVersion(tags: readonly string[]): number {

@@ -2,6 +2,7 @@
 // so that the clocks of the servers need not agree.
 
 import type { Millis } from '../../core/index.ts'
+import { ALL_TAGS, type StoredTag } from '../../host/state/storage/stored-tags.ts'
 
 /** How long values of a revalidated tag may still be used, in seconds. */
 export interface Durations {
@@ -27,13 +28,15 @@ interface Row {
   isRendered: boolean
 }
 
-/** Stands for all tags, and replaces them when the table is full. */
-export const ALL_TAGS = 'hearsay:all'
 const NEVER: Row = { version: 0, staleMs: 0, expiredMs: 0, isRendered: true }
 /** The table must fit into one message. This is about 150 000 tags of 20 bytes. */
 const BYTES_MAX = 16 * 1_048_576
 const ROW_BYTES = 90
 const bytesOf = (tag: string) => ROW_BYTES + Buffer.byteLength(JSON.stringify(tag))
+
+export function revalidationOf({ tag, version, expire }: StoredTag): Revalidation {
+  return { tags: [tag], version, durations: expire === undefined ? {} : { expire } }
+}
 
 export class TagTable {
   readonly #now: () => Millis
@@ -78,10 +81,13 @@ export class TagTable {
 
   /** A revalidation for each tag, with the time that its values have left. */
   list(): Revalidation[] {
-    return Array.from(this.#rowByTag, ([tag, { version, expiredMs }]) => {
-      const expire = Math.max(0, Math.ceil((expiredMs - this.#now()) / 1000))
-      return { tags: [tag], version, durations: expiredMs === 0 ? {} : { expire } }
-    })
+    return Array.from(this.#rowByTag.keys(), (tag) => revalidationOf(this.lastOf(tag)))
+  }
+
+  lastOf(tag: string): StoredTag {
+    const { version, expiredMs } = this.#of(tag)
+    const expire = Math.max(0, Math.ceil((expiredMs - this.#now()) / 1000))
+    return { tag, version, expire: expiredMs === 0 ? undefined : expire }
   }
 
   /** When values with one of these tags expire; 0 for never. */
