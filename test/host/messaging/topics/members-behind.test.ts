@@ -6,8 +6,9 @@ import { start } from './support.ts'
 const MEMBERS = 30
 const MESSAGES = 50
 
-test('with 30 publishers and turns of 400 ms, a message costs each member under 2.45 packets', async () => {
-  await using cluster = await start({ nodes: MEMBERS, options: { logger: false } })
+/** The packets that a message costs each member. Seeds differ by about 0.1. */
+async function packetsOfMessage(seed: number): Promise<number> {
+  await using cluster = await start({ nodes: MEMBERS, seed, options: { logger: false } })
   const topicOf = (name: string) => cluster.node(name).topic('a', { receipts: false })
   const packets = () =>
     cluster.nodes.reduce((sum, node) => sum + Number(node.metrics().packets_sent_total), 0)
@@ -23,7 +24,14 @@ test('with 30 publishers and turns of 400 ms, a message costs each member under 
     void topicOf(`n${1 + (count % MEMBERS)}`).publish('x')
     await cluster.run(200)
   }
-  expect((packets() - before) / MESSAGES / MEMBERS).toBeLessThan(2.45)
+  const sent = packets() - before
   await cluster.run(4000)
   expect(deliveries).toBe(MESSAGES * MEMBERS)
+  return sent / MESSAGES / MEMBERS
+}
+
+test('with 30 publishers and turns of 400 ms, a message costs each member under 2.45 packets', async () => {
+  let sum = 0
+  for (const seed of [1, 2, 3]) sum += await packetsOfMessage(seed)
+  expect(sum / 3).toBeLessThan(2.45)
 })
