@@ -222,7 +222,8 @@ function keyringOf(value: unknown, report: Report): readonly Uint8Array[] | unde
     report('keyring: a list of keys expected, each as base64 string or bytes')
     return undefined
   }
-  if (value.length === 0) {
+  // An unset variable, split into a list, gives one empty text.
+  if (value.every((key) => key === '')) {
     report('keyring: the list is empty; give a key from `hearsay keygen`')
     return undefined
   }

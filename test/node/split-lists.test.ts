@@ -24,6 +24,7 @@ test.each(Object.entries(LISTS))(
 
 test('the second key does not take the place of an empty first one', () => {
   expect(() => readOptions({ keyring: ['', ...KEYS] })).toThrow('keyring[0]: it is empty')
+  expect(() => readOptions({ keyring: ''.split(',') })).toThrow('give a key from `hearsay keygen`')
 })
 
 test('join() ignores blanks, but refuses a list of them alone', async () => {

@@ -10,7 +10,7 @@ import { stateFileText } from '../lifecycle/state-file.ts'
 import { plural, visible } from '../terminal/text.ts'
 
 const projectPath = () => packageAround(process.cwd()).path
-const noState = () => `the project in ${visible(projectPath(), 1000)} has no stored state`
+const noState = () => `the project in ${visible(projectPath(), 1000)} has no data folder`
 
 export const data: RunCommand = async ({ print }) => {
   const folders = await foldersOfProject(projectPath())
