@@ -4,7 +4,7 @@
 // Our dial waits for the welcome; the member's offer waits for its first frame. Invariant: a stream
 // replaces the connection only after an answer to our fresh nonce, so a replayed hello ends no
 // session. If both sides say hello at once, each would drop its stream for the other's. The earlier name
-// prevails. A dial that has not connected gets no grace for that, since it may never connect.
+// prevails. A dial that has not connected has said no hello, and yields, since it may never connect.
 
 import { connectMs, type OwnLag, silenceMs } from '../../../core/base/waits.ts'
 import {
@@ -115,9 +115,8 @@ export class Handshake {
   accept(stream: StreamId, hello: Greeting): boolean {
     const { clock, name, paths, selfName, wire } = this.#parts
     const dial = this.#dial
-    const precedenceMs = dial?.isOpen === true ? silenceMs(paths, PRECEDENCE_MS) : PRECEDENCE_MS
-    if (dial !== undefined && selfName < name && clock.now() - dial.sinceMs < precedenceMs)
-      return false
+    const prevails = dial?.isOpen === true && selfName < name
+    if (prevails && clock.now() - dial.sinceMs < silenceMs(paths, PRECEDENCE_MS)) return false
     this.stop()
     const nonce = wire.nonce()
     const connection = this.#connectionOn(stream, hello, concat(hello.nonce, nonce))

@@ -117,3 +117,19 @@ test('members with turns of 600 ms accept the dial of one that their own dials d
   const answers = await cluster.complete(Promise.all([ask('n3', 'n1'), ask('n3', 'n2')]))
   expect(answers.map(({ from }) => from)).toEqual(['n1', 'n2'])
 })
+
+test.each([550, 600, 650, 700])(
+  'members with turns of %i ms accept the first hello of one that they keep dialling in vain',
+  async (turnMs) => {
+    await using cluster = await connected(3)
+    await slowDown(cluster, turnMs)
+    await cluster.run(4000)
+    cluster.disconnect('n3', 'dropped')
+    const ask = (from: string, to: string) => cluster.node(from).request(to, 'work', '')
+    for (const name of ['n1', 'n2']) ask(name, 'n3').catch(() => {})
+    // The reset, the dial, both greetings, the request and its answer each take a turn.
+    await cluster.complete(Promise.all([ask('n3', 'n1'), ask('n3', 'n2')]), {
+      withinMs: 7 * turnMs,
+    })
+  },
+)
