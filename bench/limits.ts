@@ -37,7 +37,7 @@ async function costOf({ members, clients, turnover }: Load): Promise<number> {
   const store = expressStore(node, 'api')
   const others = fork(new URL('limits/worker.js', import.meta.url), [node.address, `${members}`])
   await once(others, 'message')
-  store.init({ windowMs: 3_600_000 })
+  store.init({ windowMs: 3_600_000, limit: 1_000_000 })
   const hits = members === 1 ? 100_000 : 10_000
   const costs: number[] = []
   let next = 0

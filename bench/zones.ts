@@ -29,6 +29,13 @@ const payload = () => randomBytes(100)
 const answer = (node: Node) => node.onRequest(NAME, payload)
 const topicOf = (node: Node) => node.topic(NAME, { receipts: false })
 
+/** As the middleware sets it up. */
+function limiterOf(node: Node) {
+  const store = expressStore(node, NAME)
+  store.init({ windowMs: 60_000, limit: 100 })
+  return store
+}
+
 const LOADS: Record<string, Load> = {
   'no calls': {},
   '`request({})`': { listen: answer, call: (node) => node.request({}, NAME, payload()) },
@@ -36,9 +43,9 @@ const LOADS: Record<string, Load> = {
     listen: answer,
     call: (node) => node.request({ tags: node.self().tags }, NAME, payload()),
   },
-  'a hit of a rate limit': {
-    listen: (node) => expressStore(node, NAME),
-    call: (node, key) => expressStore(node, NAME).increment(key),
+  'a hit far from its rate limit': {
+    listen: limiterOf,
+    call: (node, key) => limiterOf(node).increment(key),
   },
   'a free `lock`': { call: (node, key) => node.lock(key, () => {}) },
   '`publish` to all, without receipts': {
