@@ -4,6 +4,7 @@ import { expect, test } from 'vitest'
 import { jobHistory, runOnce } from '../../../src/adapters/once.ts'
 import { tablesOf } from '../../../src/host/coordination/hand-over/tables.ts'
 import type { Node } from '../../../src/index.ts'
+import { simCluster } from '../../../src/testing/index.ts'
 import { loggerTo, settled } from './rig.ts'
 import { tickOf } from './schedules/rig.ts'
 
@@ -108,3 +109,22 @@ test.each(['leave', 'close'] as const)('%s() returns inside a job of its own nod
   )
   expect(result.ran).toBe(true)
 })
+
+test.each(['a', 'b', 'c', 'd'])(
+  'a call that ends during its vote on %s leaves no bid at the seats that it had not asked yet',
+  async (key) => {
+    await using cluster = await simCluster({ nodes: 5, delayMs: 5, options: { logger: false } })
+    await cluster.run(5000)
+    const stop = new AbortController()
+    await cluster.complete(cluster.node('n1').lock('opens the connections', () => {}))
+    cluster
+      .node('n1')
+      .once(key, ignore, { ...DAY, signal: stop.signal })
+      .catch(ignore)
+    await cluster.run(2)
+    stop.abort()
+    await cluster.run(100)
+    const next = cluster.node('n2').once(key, ignore, DAY)
+    expect(await cluster.complete(next, { withinMs: 200 })).toMatchObject({ by: 'n2' })
+  },
+)

@@ -30,6 +30,8 @@ export interface Round {
   readonly awaitsAll?: boolean
   /** Receives the members that were asked. */
   readonly recipients: Set<string>
+  /** Whether the run has sent its release. Members that were asked after that would never get it. */
+  readonly isReleased?: () => boolean
 }
 
 export interface Shortfall {
@@ -149,7 +151,8 @@ class Ballot implements Counter {
     if (this.#resolve === undefined) return
     const states = [...this.#stateByMember.values()]
     const isWaiting = states.includes('asked')
-    if (this.#parts.council.term !== this.#term) this.#end({ kind: 'again' })
+    const isVoid = this.#parts.council.term !== this.#term || this.#round.isReleased?.() === true
+    if (isVoid) this.#end({ kind: 'again' })
     else if (this.#isWon()) {
       const lacksFirst = this.#stateByMember.get(this.#members[0] ?? '') === 'asked'
       // Of a pair, the first seat is a quorum alone. An end that only it has would be lost with it.

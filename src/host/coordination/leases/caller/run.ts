@@ -45,6 +45,7 @@ export class Run {
   readonly #writesBefore: number
   readonly #open: OpenRun
   readonly #term: Council['term']
+  #isReleased = false
 
   constructor(parts: RunParts, call: Call, leaseMs: Millis) {
     this.call = call
@@ -103,6 +104,7 @@ export class Run {
       isOrdered,
       minimum,
       recipients: this.#open.recipients,
+      isReleased: () => this.#isReleased,
     })
   }
 
@@ -135,6 +137,7 @@ export class Run {
     const { id: run, recipients } = this.#open
     const traces = hasWon ? this.traces() : undefined
     const request = { free: { key: this.call.key, run, token: this.token, traces }, hasWon }
+    this.#isReleased = true
     runs.end(this.#open, host.clock.now())
     // The present seats may have received a copy.
     if (hasWon || council.term !== this.#term)
