@@ -36,10 +36,7 @@ test('a throttle by claim outlives its process, and one by a lock does not', asy
   expect(await pass('n3')).toEqual([true, false])
 })
 
-test.for([
-  ['calls', 'n2'],
-  ['awaits', 'n1'],
-])('after a singleton %s its own stop, its key is at %s', async ([how, holder]) => {
+test.for(['calls', 'awaits'])('after a singleton %s its own stop, its key moves', async (how) => {
   await using cluster = await settled({ nodes: 2, options })
   const stop = cluster.node('n1').singleton('import', async () => {
     if (how === 'awaits') await stop()
@@ -48,5 +45,5 @@ test.for([
   await cluster.run(100)
   cluster.node('n2').singleton('import', () => {})
   await cluster.run(1000)
-  expect(await cluster.complete(cluster.node('n2').holder('import'))).toBe(holder)
+  expect(await cluster.complete(cluster.node('n2').holder('import'))).toBe('n2')
 })
