@@ -106,9 +106,10 @@ async function readFolders(
   const sinceMs = (own[0]?.writtenMs ?? 0) - OUTDATED_MS
   const latestInUse = own.find(({ isInUse }) => isInUse)
   const files: Required<Pick<OpenedDisk, 'found' | 'damaged'>> = { found: [], damaged: [] }
-  for (const one of own) {
-    if (one.isInUse ? one !== latestInUse : one.writtenMs < sinceMs) continue
-    const read = await readState(join(one.folder, STATE_FILE))
+  const wanted = own.filter((one) => (one.isInUse ? one === latestInUse : one.writtenMs >= sinceMs))
+  const reads = await Promise.all(wanted.map(({ folder }) => readState(join(folder, STATE_FILE))))
+  for (const [at, one] of wanted.entries()) {
+    const read = reads[at]
     const onMerged = () => void (one.isInUse || disk.merged.push(one.folder))
     if (read?.isDamaged === false)
       files.found.push({ copies: read.book.copies, rows: read.rows.at(wallMs), onMerged })
@@ -125,7 +126,7 @@ const namesIn = (folder: string) => attempt(() => readdirSync(folder)) ?? []
 
 /** The folders of processes that have a state file, the one that was written last in front. */
 export async function foldersIn(group: string): Promise<readonly ProcessFolder[]> {
-  const found: ProcessFolder[] = []
+  const found: Omit<ProcessFolder, 'isInUse'>[] = []
   for (const name of namesIn(group).filter((one) => !one.endsWith(GONE))) {
     const folder = join(group, name)
     const writtenMs = attempt(() => statSync(join(folder, STATE_FILE)).mtimeMs)
@@ -133,14 +134,14 @@ export async function foldersIn(group: string): Promise<readonly ProcessFolder[]
       JSON.parse(readFileSync(join(folder, PROJECT_FILE), 'utf8')),
     )
     if (writtenMs !== undefined && Array.isArray(project?.keys))
-      found.push({
-        folder,
-        project,
-        writtenMs,
-        isInUse: await isLockedHere(folder).catch(() => true),
-      })
+      found.push({ folder, project, writtenMs })
   }
-  return found.sort(byRecency)
+  // All at once, since each wait takes an iteration of the event loop, which is long in a busy process.
+  const checks = found.map(async (one) => ({
+    ...one,
+    isInUse: await isLockedHere(one.folder).catch(() => true),
+  }))
+  return (await Promise.all(checks)).sort(byRecency)
 }
 
 /** The folders of all labels and keys of the project in this folder, the one that was written last in front. */

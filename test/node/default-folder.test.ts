@@ -9,6 +9,7 @@ import {
   rmSync,
   writeFileSync,
 } from 'node:fs'
+import { Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
@@ -214,4 +215,21 @@ describe('a damaged file', () => {
     await third.leave()
     expect(files()).toHaveLength(1)
   })
+})
+
+test('a start asks about all folders at once, since each wait is long in a busy process', async () => {
+  const nodes = [await start(), await start(), await start()]
+  for (const node of nodes) await flagsOf(node).set('sale', true)
+  const { connect } = Socket.prototype
+  const held: (() => void)[] = []
+  // A folder has two locks at most, so a third question shows that another folder is asked.
+  const spy = vi.spyOn(Socket.prototype, 'connect')
+  spy.mockImplementation(function (this: Socket, ...args) {
+    if (held.push(() => connect.apply(this, args)) < 3) return this
+    spy.mockRestore()
+    for (const ask of held) ask()
+    return this
+  })
+  expect(flagsOf(await start()).get('sale')).toBe(true)
+  expect(held).toHaveLength(3)
 })
