@@ -68,11 +68,11 @@ test('a node with time to spare fails each probe whose ack is late', () => {
   expect(play({ ...SLOW, lagMs: 0 }).fails).toEqual([true, true, true, true])
 })
 
-/** The relays that a node among 18 members asks about one that has refuted two suspicions. */
-function relaysAfterRefutations({ acksLate }: { readonly acksLate: boolean }): number {
+/** The relays that a node among 18 members asks about one that has refuted some suspicions. */
+function relaysAfterRefutations({ acksLate = false, refutations = 5 }): number {
   const rig = new Rig({ pushPullIntervalMs: 0 })
   for (let at = 2; at <= 18; at++) rig.packet(peerAddress(at), aliveOf(`n${at}`, peerAddress(at)))
-  for (const incarnation of [1, 2]) {
+  for (let incarnation = 1; incarnation <= refutations; incarnation++) {
     rig.packet(peerAddress(3), { kind: 'suspect', node: 'n2', from: 'n3', incarnation })
     rig.packet(PEER, { ...aliveOf('n2', PEER), incarnation: incarnation + 1 })
   }
@@ -96,4 +96,5 @@ function relaysAfterRefutations({ acksLate }: { readonly acksLate: boolean }): n
 test('a small cluster asks more relays about a member that may be cut off, but not about a slow one', () => {
   expect(relaysAfterRefutations({ acksLate: false })).toBe(12)
   expect(relaysAfterRefutations({ acksLate: true })).toBe(3)
+  expect(relaysAfterRefutations({ refutations: 3 })).toBe(3)
 })

@@ -4,7 +4,6 @@
 import { encodeMessage } from '../../wire/messages.ts'
 import { openPing } from '../port/dialling.ts'
 import type { Parts } from '../port/parts.ts'
-import { limitsNews } from '../port/rumors.ts'
 import { pingMessage } from '../port/views.ts'
 import type { Member } from '../swim/member.ts'
 import type { ProbeRound } from '../swim/probe.ts'
@@ -90,7 +89,7 @@ function pickRelays(
   const known = members.detours.relayTo(name)
   const near = members.detours.lastReached ?? members.heardLast(isRelay)
   const first = new Set([known, near].filter((row) => row && isRelay(row)))
-  const width = members.detours.widthTo(name, indirectChecks, { isSparing: limitsNews(parts) })
+  const width = members.detours.widthTo(name, indirectChecks)
   const more = members.pick(
     Math.max(0, width - first.size),
     (row) => !first.has(row) && isRelay(row),

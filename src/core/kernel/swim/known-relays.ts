@@ -33,14 +33,14 @@ export class Detours {
 
   /**
    * How many relays to ask. While no relay is known, the number doubles with each refuted
-   * suspicion. With `isSparing`, the first few do not count, since each relay pings the member.
+   * suspicion. The first few do not count, since each relay pings the member.
    */
-  widthTo(name: string, usual: number, { isSparing = false } = {}): number {
+  widthTo(name: string, usual: number): number {
     const { relay, refutations } = this.#detourByName.get(name) ?? {
       relay: undefined,
       refutations: 0,
     }
-    const doublings = refutations - (isSparing ? PAUSE_REFUTATIONS : 0)
+    const doublings = refutations - PAUSE_REFUTATIONS
     return relay === undefined
       ? Math.max(usual, Math.min(usual * 2 ** doublings, RELAYS_MAX))
       : usual
