@@ -24,7 +24,6 @@ export interface StateReadyParts extends VouchingParts {
   /** Does not wait for the join. */
   readonly syncNow: StateAsker['sync']
   readonly lacksRoom: () => boolean
-  readonly selfName: string
   readonly aloneAfterMs?: number | undefined
   /** Resolves once this node has joined, or is alone by design. */
   readonly joined: (waiting: Waiting) => Promise<Ready>
@@ -183,9 +182,9 @@ class LivingSync {
 
 /** Two workers that only dial out cannot reach each other. A node that acts as plain memberlist gets no values. */
 function reachablePeers({ peerNames, memberView, selfName }: StateReadyParts): readonly string[] {
-  if (memberView(selfName)?.hearsay === false) return []
-  const isLeaf = (name: string) => memberView(name)?.isLeaf === true
-  return peerNames().filter((name) => !(isLeaf(selfName) && isLeaf(name)))
+  const self = memberView(selfName)
+  if (self?.hearsay === false) return []
+  return self?.isLeaf ? peerNames().filter((name) => !memberView(name)?.isLeaf) : peerNames()
 }
 
 interface Wanted {

@@ -5,6 +5,9 @@
 // begins. If none vouches, the search ends after a comparison with all members: that is a cluster that
 // starts. A blocked member may be the only one with the values, so it keeps such a search open. One that
 // cannot be reached does not stop a majority.
+//
+// Among many members, they take turns at that comparison, in the order of their names. Each keeps asking one
+// that comes before it, so the result of the first reaches all.
 
 import {
   type Address,
@@ -22,6 +25,7 @@ import { throwIfAborted } from '../base/signals.ts'
 
 export interface VouchingParts extends Pick<NodeMessages, 'request' | 'onRequest'> {
   readonly clock: Clock
+  readonly selfName: string
   readonly memberView: (name: string) => MemberView | undefined
   /** Whether a running cluster may still turn up. */
   readonly mayBeSought: () => boolean
@@ -65,6 +69,9 @@ const HURRIED_ROUNDS = 6
 /** Each question opens a link. Among more members than this, a search asks the same few again. */
 const ALL_ASKED_MAX = 16
 const FEW = 4
+/** Among as many members, the first names compare with all at once, and each further one a turn later. */
+const FIRST_NAMES = 3
+const TURN_MS = 2000
 const NAMED_MAX = 3
 
 export class Vouching {
@@ -107,7 +114,11 @@ interface Peer {
   step?: 'asked' | 'compared' | undefined
   /** The last round in which it was asked. */
   round: number
+  /** Its last question got no answer. */
+  isSilent?: boolean
 }
+
+type Named = readonly [string, Peer]
 
 /** The search of one call. */
 export class Search {
@@ -118,6 +129,7 @@ export class Search {
   readonly #ended = new AbortController()
   readonly #progress: WaitGroup
   readonly #random: Random
+  readonly #startMs: Millis
   #rounds = 0
   /** The next round begins as soon as all answers of this one have arrived. */
   #isHurried = false
@@ -128,6 +140,7 @@ export class Search {
     this.#parts = parts
     this.#terms = terms
     this.#random = new Random(parts.clock.seed())
+    this.#startMs = parts.clock.now()
     this.#progress = new WaitGroup(parts.clock, () => this.#isOver || this.#mayHurry)
     this.#living()
   }
@@ -185,7 +198,7 @@ export class Search {
     return this.#parts.mayBeSought() || this.#living().some(([, one]) => one.answer === 'sought')
   }
 
-  #living(): [string, Peer][] {
+  #living(): Named[] {
     return this.#terms.peers().map((name) => {
       const peer = this.#peerByName.get(name) ?? { round: 0 }
       this.#peerByName.set(name, peer)
@@ -199,7 +212,8 @@ export class Search {
     const idle = this.#idleOf(living)
     const isWidening = this.#rounds < HURRIED_ROUNDS && idle[0]?.[1].round === 0
     const mayWait = this.#parts.clock.now() < this.#terms.soughtUntilMs && this.#isSought()
-    if (!isWidening && !mayWait && compared === 0) void this.#compareWithAll()
+    if (!isWidening && !mayWait && compared === 0 && this.#isInTurn(living))
+      void this.#compareWithAll()
     // An answer of `sought` holds the search up, so it must not grow old.
     const seeds = isWidening ? [] : idle.filter(([, { answer }]) => answer === 'sought')
     const next = idle.slice(0, Math.max(0, ROUND_SIZE - compared))
@@ -208,16 +222,33 @@ export class Search {
     for (const [name, peer] of new Set([...next, ...seeds])) void this.#visit(name, peer)
   }
 
+  #isInTurn(living: readonly Named[]): boolean {
+    if (living.length <= ALL_ASKED_MAX) return true
+    const turns = living.filter(this.#isEarlier).length + 1 - FIRST_NAMES
+    return this.#parts.clock.now() >= this.#startMs + turns * TURN_MS
+  }
+
+  readonly #isEarlier = ([name]: Named): boolean => name < this.#parts.selfName
+
   /** The members that may be asked now, those first whose last question is oldest. */
-  #idleOf(living: readonly [string, Peer][]): [string, Peer][] {
-    const idle = living.filter(([, { step }]) => step === undefined)
+  #idleOf(living: readonly Named[]): Named[] {
+    const askable = living.length <= ALL_ASKED_MAX ? living : this.#fewOf(living)
+    const idle = askable.filter(([, { step }]) => step === undefined)
     this.#random.shuffle(idle)
-    idle.sort(([, one], [, other]) => one.round - other.round)
-    if (living.length <= ALL_ASKED_MAX) return idle
-    // A member that comes to vouch passes it on to those that ask it, as a rumor spreads.
-    const asked = idle.filter(([, { round }]) => round > 0)
-    const unasked = idle.filter(([, { round }]) => round === 0)
-    return [...unasked.slice(0, Math.max(0, FEW - asked.length)), ...asked]
+    return idle.sort(([, one], [, other]) => one.round - other.round)
+  }
+
+  /** The members that have been asked, and new ones until `FEW` and an earlier name are not silent. */
+  #fewOf(living: readonly Named[]): Named[] {
+    const few = living.filter(([, { round, isSilent }]) => round > 0 && !isSilent)
+    const add = (rest: readonly Named[]) => {
+      const unasked = rest.filter((one) => one[1].round === 0 && !few.includes(one))
+      const choices = unasked.length > 0 ? unasked : rest.filter((one) => !few.includes(one))
+      if (choices.length > 0) few.push(choices[this.#random.below(choices.length)] as Named)
+    }
+    if (!few.some(this.#isEarlier)) add(living.filter(this.#isEarlier))
+    while (few.length < FEW) add(living)
+    return few
   }
 
   async #visit(name: string, peer: Peer): Promise<void> {
@@ -227,6 +258,7 @@ export class Search {
     // The step of a member without an answer stays for the error.
     if (this.#ended.signal.aborted) return
     if (answer !== undefined) peer.answer = answer
+    peer.isSilent = answer === undefined
     if (answer === 'yes') {
       peer.step = 'compared'
       const hasCaughtUp = await this.#catchUp(name)

@@ -139,3 +139,20 @@ test('a cold start of 40 members links each of them with few others', async () =
   const links = cluster.nodes.map((node) => node.metrics().links_open ?? 0).sort((a, b) => a - b)
   expect(links[20]).toBeLessThanOrEqual(16)
 })
+
+test('in a cold start of 40 members, most compare with only a few others', async () => {
+  await using cluster = await simCluster({ nodes: 40, seed: 1, options })
+  const syncs = cluster.nodes.map((node) => node.metrics().state_syncs_total ?? 0)
+  expect(syncs.sort((a, b) => a - b)[30]).toBeLessThan(15)
+  expect(cluster.nowMs).toBeLessThan(2000)
+})
+
+test('a large cold start ends although the members with the first names are killed in it', async () => {
+  await using cluster = await simCluster({ nodes: 1, options })
+  const newcomers = await joinedWithoutValues(cluster, 24)
+  const first = cluster.names.toSorted().slice(0, 6)
+  for (const name of first) cluster.kill(name)
+  const rest = newcomers.filter(({ name }) => !first.includes(name))
+  const ready = Promise.all(rest.map((node) => node.ready()))
+  expect(await cluster.complete(ready, { withinMs: 15_000 })).toHaveLength(19)
+})
