@@ -72,7 +72,8 @@ export interface Presence<Meta = unknown> {
   readonly size: number
   /**
    * Calls the listener for each change from now on, also for those of this node. Of a user's updates in quick succession,
-   * it may get only the last. Returns a function that ends it.
+   * it may get only the last. A listener that you add right after `createNode`, before any read, first gets the users who
+   * are online as joins. Returns a function that ends it.
    * @example
    * const stop = room.onChange(({ joins, leaves }) => console.log(joins.length, leaves.length))
    * stop()

@@ -5,16 +5,21 @@
 // roster together with the listeners. A change of this node shows at once, or a listener that untracks
 // until a count fits would never end. The listeners receive it in the next event loop iteration, or before
 // the next read.
+//
+// The application can listen only once `createNode` has resolved, when the pages of other members are here already.
+// So the roster loads them late: a listener from the start gets their users as joins, unless a read has shown them.
 
 import type { Logger } from '../../api/node-api.ts'
 import type { NodePresence, Presence, PresentUser, Tracked } from '../../api/presence-api.ts'
 import type { MapEntry, SharedMap } from '../../api/shared-kinds-api.ts'
 import { checkFunction, checkName, checkText } from '../../base/arguments.ts'
 import { type BindContext, Listeners } from '../../base/async/listeners.ts'
+import { nextIteration } from '../../base/async/waiting.ts'
 import type { Clock } from '../../base/clock.ts'
 import { codecs } from '../../base/codecs.ts'
 import { payloadText } from '../../base/payload.ts'
 import { warnOnce } from '../../base/warning-limit.ts'
+import type { Readiness } from '../../members/readiness.ts'
 import type { Hub } from '../../messaging/events/hub.ts'
 import type { JoinGate } from '../../messaging/messages/join-gate.ts'
 import type { Faults } from '../../reports/faults/faults.ts'
@@ -35,6 +40,7 @@ interface PresenceParts {
   readonly faults: Faults
   readonly gate: JoinGate
   readonly hub: Hub
+  readonly readiness: Readiness
   readonly state: StateOfNode
   readonly selfName: string
   readonly bindContext?: BindContext | undefined
@@ -43,11 +49,25 @@ interface PresenceParts {
 /** Returns `node.presence`. A node that never calls it does not index the users of other members. */
 export function presenceOf(parts: PresenceParts): NodePresence['presence'] {
   let rooms: Rooms | undefined
+  let isStarting = true
+  // Only the end of the node rejects this.
+  endOfStart(parts).then(
+    () => (isStarting = false),
+    () => {},
+  )
   return <Meta>(room: string) => {
     checkName('room', room)
-    rooms ??= new Rooms(parts)
+    rooms ??= new Rooms(parts, () => isStarting)
     return rooms.open(room) as Presence<Meta>
   }
+}
+
+/** The second iteration is for an application that also awaits `node.ready()`. */
+async function endOfStart({ clock, gate, readiness }: PresenceParts): Promise<void> {
+  await gate.opened
+  await readiness.wait({}, 'ready')
+  await nextIteration(clock)
+  await nextIteration(clock)
 }
 
 class Rooms {
@@ -60,19 +80,21 @@ class Rooms {
     isWatched: (room) => this.#listeners.has(room),
     onInvalid: (member) => this.#warnOfInvalid(member),
   })
+  readonly #isStarting: () => boolean
+  #isLoaded = false
   #nextId = 0
 
-  constructor(parts: PresenceParts) {
+  constructor(parts: PresenceParts, isStarting: () => boolean) {
     const { clock, logger, hub, bindContext } = parts
     const onError = (error: unknown) => hub.countError(error, 'presence')
     this.#parts = parts
+    this.#isStarting = isStarting
     this.#map = parts.state.state.map(PRESENCE_MAP, { codec: PAGE_CODEC })
     this.#pages = new OwnPages(clock.seed().toString(36))
     this.#writer = new PageWriter({ clock, logger, map: this.#map })
     this.#listeners = new RoomListeners(new Listeners({ clock, onError, bindContext }))
     hub.on('resync', () => this.#readAll())
-    if (parts.gate.isOpen) this.#readAll()
-    else void parts.gate.opened.then(() => this.#readAll())
+    if (!parts.gate.isOpen) void parts.gate.opened.then(() => this.#load())
     this.#follow().catch(onError)
   }
 
@@ -90,6 +112,8 @@ class Rooms {
       },
       onChange: (listener) => {
         checkFunction('listener', listener)
+        if (this.#isStarting()) this.#parts.clock.soon(() => this.#load())
+        else this.#load()
         return this.#listeners.add(room, listener)
       },
     }
@@ -104,6 +128,7 @@ class Rooms {
   /** The roster, after the listeners have received what it shows. */
   #notified(): Roster {
     this.#parts.gate.checkRead('presence')
+    this.#load()
     this.#listeners.notify()
     return this.#roster
   }
@@ -143,14 +168,19 @@ class Rooms {
   /** The watch ends with the node. */
   async #follow(): Promise<void> {
     for await (const change of this.#map.watch()) {
-      if (change.kind === 'gap') this.#readAll()
+      if (change.kind === 'gap' || !this.#isLoaded) this.#readAll()
       else this.#read(change.key, change.kind === 'set' ? change : undefined)
     }
     this.#writer.close()
   }
 
+  #load(): void {
+    if (!this.#isLoaded) this.#readAll()
+  }
+
   #readAll(): void {
     if (!this.#parts.gate.mayRead) return
+    this.#isLoaded = true
     const entries = new Map(this.#map.entries().map((entry) => [entry.key, entry]))
     const keys = new Set([...entries.keys(), ...this.#roster.pageKeys()])
     for (const key of keys) this.#read(key, entries.get(key))

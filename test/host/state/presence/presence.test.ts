@@ -50,6 +50,43 @@ test('a user with connections on two members stays until the last one goes', asy
   expect(changes).toEqual(['ann joins', 'ann updates', 'ann updates', 'ann leaves'])
 })
 
+async function startBesideAnn() {
+  const started = await start()
+  started.lobby('n1').track('ann')
+  await started.cluster.run(100)
+  return { ...started, node: await started.cluster.add('new') }
+}
+
+test('listeners from right after the start get the users that were online before', async () => {
+  const { cluster, lobby } = await startBesideAnn()
+  const both = [changesOf(lobby('new')), changesOf(lobby('new'))]
+  lobby('new').track('bob')
+  await cluster.run(100)
+  expect(both).toEqual(Array(2).fill(['bob joins', 'ann joins']))
+})
+
+test('so does a listener that follows a further ready()', async () => {
+  const { cluster, lobby, node } = await startBesideAnn()
+  const listening = node.ready().then(() => changesOf(lobby('new')))
+  await cluster.run(100)
+  expect(await listening).toEqual(['ann joins'])
+})
+
+test('a listener from right after the start gets no user that a list has shown', async () => {
+  const { cluster, lobby } = await startBesideAnn()
+  const [users, changes] = [usersOf(lobby('new')), changesOf(lobby('new'))]
+  await cluster.run(100)
+  expect([users, changes]).toEqual([['ann'], []])
+})
+
+test('a later listener gets only later changes', async () => {
+  const { cluster, lobby } = await startBesideAnn()
+  await cluster.run(100)
+  const changes = changesOf(lobby('new'))
+  await cluster.run(100)
+  expect([usersOf(lobby('new')), changes]).toEqual([['ann'], []])
+})
+
 test('an update is neither a join nor a leave, and does nothing after untrack', async () => {
   const { cluster, lobby } = await start(1)
   const changes = changesOf(lobby('n1'))
