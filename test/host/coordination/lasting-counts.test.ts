@@ -1,4 +1,4 @@
-// Counts beyond half of their limit outlast a partition and a stop of all members.
+// Counts beyond half of their limit outlast a partition and a stop of all members, and lower ones a leave of all.
 
 import { describe, expect, test } from 'vitest'
 import { flexibleLimiter } from '../../../src/adapters/limits/flexible.ts'
@@ -80,6 +80,73 @@ describe.each(['kill', 'leave'] as const)('after a %s of all members', (how) => 
     await cluster.restart(how)
     expect(await cluster.passes('n3', 11, reset)).toEqual([10])
     expect(await cluster.passes('n3', 11, refunded)).toEqual([1])
+  })
+})
+
+describe('a count within half of its limit', () => {
+  test.each([1, 2, 3, 6])('outlasts each leave of all %i members', async (nodes) => {
+    await using cluster = await start({ nodes })
+    for (const name of ['n1', `n${nodes}`]) {
+      await cluster.passes(name, 2)
+      await cluster.restart('leave')
+    }
+    expect(await cluster.passes('n1', 10)).toEqual([6])
+  })
+
+  test('outlasts members that leave one after the other', async () => {
+    await using cluster = await start()
+    await cluster.passes('n1', 4)
+    for (const name of ['n1', 'n2']) await cluster.complete(cluster.node(name).leave())
+    await cluster.restart('leave')
+    expect(await cluster.passes('n3', 10)).toEqual([6])
+  })
+
+  test('causes no writes while it grows after the restart, and its reset holds', async () => {
+    await using cluster = await start()
+    await cluster.passes('n1', 2)
+    await cluster.restart('leave')
+    await cluster.run(15_000)
+    const { calls } = cluster.database
+    await cluster.passes('n2', 3)
+    await cluster.run(2000)
+    expect(cluster.database.calls).toBe(calls)
+    await cluster.forAll((key) => cluster.storeOn('n3').resetKey(key))
+    await cluster.run(50)
+    await cluster.restart('kill')
+    expect(await cluster.passes('n1', 11)).toEqual([10])
+  })
+
+  test('stays exact with shares after the restart', async () => {
+    await using cluster = await start({ limit: 100, whenLate: 'estimate' })
+    await cluster.passes('n1', 50)
+    await cluster.run(200)
+    await cluster.restart('leave')
+    await cluster.run(5000)
+    expect(await cluster.passes('n2', 60)).toEqual([50])
+  })
+
+  test('of a cut-off member that leaves does not replace a refusal', async () => {
+    await using cluster = await start()
+    const [main = '', , cut = ''] = await seatsOf(cluster)
+    await cluster.passes(main, 2)
+    await cluster.run(200)
+    cluster.partition([cut])
+    await cluster.run(60_000)
+    await cluster.passes(main, 11)
+    await cluster.complete(cluster.node(cut).leave())
+    cluster.heal()
+    await cluster.restart('kill')
+    expect(await cluster.passes(main, 1)).toEqual([0])
+  })
+
+  test('is stored before those of a flood, which leaves room', async () => {
+    await using cluster = await start({ nodes: 1 })
+    const flood = Array.from({ length: 10_000 }, (_, at) => `flood ${at}`)
+    await cluster.passes('n1', 1, flood)
+    await cluster.passes('n1', 4)
+    await cluster.restart('leave')
+    expect(cluster.database.bytes).toBeLessThan(750_000)
+    expect(await cluster.passes('n1', 10)).toEqual([6])
   })
 })
 

@@ -70,6 +70,7 @@ export class KeptCounts {
   #epoch = 1
   #ids = 0
   #hasNewOwners = false
+  #hasStoredLowCounts = false
 
   /** `onOwners` is called in a process with a limiter: at each beat, and when the owners change. */
   constructor({ faults, isCutOff, rows, tables }: KeptParts, onOwners: () => void) {
@@ -256,6 +257,11 @@ export class KeptCounts {
 
   /** A node that joins learns of all members in one step. */
   #ownersChanged(): void {
+    const { isLeaving, placement } = this.handOver
+    if (isLeaving && !this.#hasStoredLowCounts && placement.size === 0) {
+      this.#hasStoredLowCounts = true
+      this.lasting.storeLowCounts()
+    }
     if (this.#hasNewOwners || this.handOver.isStandby) return
     this.#hasNewOwners = true
     void Promise.resolve().then(() => {

@@ -1,8 +1,9 @@
 // The counts that outlast a partition and a stop of all members: those beyond half of their limit. Their owner makes an
 // entry for each, which goes to many members (placement.ts) and into their storage. A later owner goes on from it.
-// An entry has only hashes of its key, since keys name clients.
+// An entry has only hashes of its key, since keys name clients. The last member that leaves also makes entries for
+// lower counts. Such an entry stays as it is while its count grows, so hits far from their limit cause no writes.
 //
-// Of two entries for a key, the later one holds. Invariant: a count that falls back, as by a reset, leaves a *void*
+// Of two entries for a key, the later one holds. Invariant: a count that falls back, as by a reset, leaves a lower
 // entry for as long as the earlier one would have lasted. So neither an old folder nor a cut-off member brings that back.
 
 import { sha256 } from '@noble/hashes/sha2.js'
@@ -18,11 +19,13 @@ import { type CountTable, isSpent } from './count-table.ts'
 import { isNear } from './recalls.ts'
 
 export const ENTRIES_MAX = 20_000
+/** Counts within half of their limit get entries only up to this number, so that they take little room from the others. */
+const LOW_ENTRIES_MAX = ENTRIES_MAX / 8
 /** A shorter rest of a window is over before a restart is. */
 const WINDOW_MS_MIN = 2000
 /** The end of a window must move this far to make a new entry by itself. */
 const MOVED_MS = 1000
-/** A void entry lasts as long as an old folder is read, at most. */
+/** The entry of a reset lasts as long as an old folder is read, at most. */
 const VOID_MS_MAX = 30 * 86_400_000
 /** A record needs an end, also that of a permanent block. */
 const ENTRY_MS_MAX = 100 * 365 * 86_400_000
@@ -88,9 +91,10 @@ export class LastingCounts {
     return this.get(WIDE + entry.key)?.stamp === entry.stamp ? WIDE + entry.key : undefined
   }
 
-  /** Whether the count of this key lasts, or that of another one with the same weak hash. */
+  /** Whether the count of this key lasts and is near its limit, or that of another one with the same weak hash. */
   mayHave(key: string): boolean {
-    return this.#entries.size > 0 && this.#isLive(this.get(wideKeyOf(key)))
+    const entry = this.#entries.size > 0 ? this.get(wideKeyOf(key)) : undefined
+    return entry !== undefined && this.#isLive(entry) && matters(entry.count)
   }
 
   /** Adds to a count what it lacks of its entry. Returns that entry. */
@@ -112,26 +116,53 @@ export class LastingCounts {
 
   /** Makes a new entry if a count of this owner needs one. Returns its wide key. */
   follow(key: string, row: CountRow): string | undefined {
-    const { clock, newId } = this.#parts
+    const { clock } = this.#parts
     const known = this.revive(key)
     const before = this.#isLive(known) ? known?.count : undefined
     if (before === undefined ? !this.#admits(row, known) : isAsGood(before, row)) return undefined
-    const nowMs = clock.now()
-    updateShare(row, newId)
+    const entry = this.#add(key, row, known, Math.floor(clock.now() + clock.wallOffset()))
+    if (refuses(row) !== refuses(before) || !matters(row)) this.#flush(entry)
+    return WIDE + entry.key
+  }
+
+  /**
+   * Stores the counts within half of their limit, the highest first. Their stamps just replace the known entries,
+   * since this member may be cut off, and must not overwrite what the others have stored meanwhile. A copy may lag, so it
+   * loses against the row of its owner.
+   */
+  storeLowCounts(): void {
+    const { clock, rows, table } = this.#parts
+    if (!rows.isStored) return
+    const isLow = (row: CountRow) =>
+      row.hits > 0 && !matters(row) && row.untilMs >= clock.now() + WINDOW_MS_MIN
+    const low = table.keys().flatMap((key) => {
+      const row = table.get(key)
+      return row && isLow(row) ? [{ key, row, used: row.limit ? row.hits / row.limit : 0 }] : []
+    })
+    let room = LOW_ENTRIES_MAX - this.keys().length
+    for (const { key, row } of low.sort((one, other) => other.used - one.used)) {
+      const known = this.revive(key)
+      const stamp = (known?.stamp ?? 0) + (row.source === undefined ? 2 : 1)
+      if (isLow(row) && (known !== undefined || room-- > 0)) this.#add(key, row, known, stamp)
+    }
+  }
+
+  #add(key: string, row: CountRow, known: Entry | undefined, stamp: number): Entry {
+    const nowMs = this.#parts.clock.now()
+    updateShare(row, this.#parts.newId)
     const entry: Entry = {
       key: wideKeyOf(key).slice(WIDE.length),
       digest: known?.digest ?? digestOf(key),
-      stamp: Math.max(Math.floor(nowMs + clock.wallOffset()), (known?.stamp ?? 0) + 1),
+      stamp: Math.max(stamp, (known?.stamp ?? 0) + 1),
       untilMs: Math.max(
         Math.min(known?.untilMs ?? 0, nowMs + VOID_MS_MAX),
-        matters(row) ? Math.min(row.untilMs, nowMs + ENTRY_MS_MAX) : 0,
+        row.hits === 0 ? 0 : Math.min(row.untilMs, nowMs + ENTRY_MS_MAX),
       ),
       count: { ...row, ownId: undefined, source: undefined, currentIn: 0, placed: undefined },
       mergedInto: key,
     }
     this.#keep(entry)
-    if (refuses(row) !== refuses(before) || !matters(row)) this.#flush(entry)
-    return WIDE + entry.key
+    return entry
   }
 
   #flush(entry: Entry): void {
@@ -152,7 +183,7 @@ export class LastingCounts {
   }
 
   #isLive(entry: Entry | undefined): boolean {
-    return !!entry && matters(entry.count) && entry.count.untilMs > this.#parts.clock.now()
+    return !!entry && entry.count.hits !== 0 && entry.count.untilMs > this.#parts.clock.now()
   }
 
   /** Returns whether the entry is news. */
@@ -170,8 +201,10 @@ const matters = ({ hits, limit }: CountRow) => hits < 0 || (limit ? isNear(hits,
 
 const refuses = (row: CountRow | undefined) => !!row && isSpent(row.hits, row.limit)
 
-/** Further hits of a refused client need no entry. */
+/** Further hits need no entry if their client is refused, or stays within half of its limit. */
 function isAsGood(before: CountRow, row: CountRow): boolean {
+  if (!matters(before) && !matters(row))
+    return row.hits >= before.hits && row.untilMs >= before.untilMs - MOVED_MS
   const hasMoved =
     before.untilMs !== row.untilMs && Math.abs(before.untilMs - row.untilMs) >= MOVED_MS
   const staysRefused = refuses(before) && refuses(row) && row.hits > before.hits
