@@ -192,6 +192,14 @@ describe('after a stop of all members', () => {
     return { cluster, killAll, start, startNode }
   }
 
+  test('a revalidation that has resolved outlasts a kill of all in the same moment', async () => {
+    const { cluster, start } = await withStore()
+    await cluster.complete((await start()).updateTags(['tea']))
+    for (const name of cluster.names) cluster.kill(name)
+    await cluster.run(60_000)
+    expect((await start()).ended).toEqual([[['tea'], AT_ONCE]])
+  })
+
   test('a server ends the pages of revalidated tags before its first request', async () => {
     const { cluster, killAll, start } = await withStore()
     const author = await start()

@@ -58,7 +58,8 @@ export class Revalidations {
     const durations = given?.expire === Number.POSITIVE_INFINITY ? {} : given
     const revalidation = { tags, durations, version: this.#nextVersion(tags) }
     await this.#apply([revalidation])
-    await (await this.#parts.node)?.broadcast(EVENT, JSON.stringify(revalidation))
+    const node = await this.#parts.node
+    await Promise.all([node?.broadcast(EVENT, JSON.stringify(revalidation)), this.#stored?.flush()])
   }
 
   #listen(node: Node): Promise<void> {

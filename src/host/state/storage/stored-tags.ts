@@ -86,6 +86,11 @@ export class StoredTags {
     this.#merge({ tag, version, expire: finite }, [build], clock.now())
   }
 
+  /** Resolves when these are stored, after a failure, or after a second. */
+  flush(): Promise<unknown> | undefined {
+    return this.#parts.rows.flush()
+  }
+
   list({ build, afterVersion }: Wanted): StoredTag[] {
     const nowMs = this.#parts.clock.now()
     return this.#current()
