@@ -5,7 +5,7 @@ import * as v from 'valibot'
 import { CommandError, codeOf, type Exit, exits } from './contract.ts'
 import type { FoundAgent } from './find-agent.ts'
 import { failure } from './http/shapes.ts'
-import { listed, visible } from './terminal/text.ts'
+import { visible, visibleList } from './terminal/text.ts'
 import { durationText } from './terminal/time.ts'
 
 /** The agent did not answer within the timeout. */
@@ -18,7 +18,7 @@ export function unreachable(
   timeoutMs: number,
 ): CommandError {
   if (error instanceof CommandError) return error
-  const shown = listed(names.map((one) => visible(one)))
+  const shown = visibleList(names)
   if (error instanceof TimeoutError) {
     const others = names.length > 1 ? `; --addr NAME chooses among ${shown}` : ''
     return new CommandError(

@@ -159,7 +159,8 @@ async function bothFamilies(resolver: Resolver, name: string): Promise<readonly 
 const found = (answers: readonly PromiseSettledResult<readonly string[]>[]) =>
   answers.flatMap((one) => (one.status === 'fulfilled' ? one.value : []))
 
-function after<T>(ms: number, value: T): Promise<T> {
+/** Resolves with the value after this time. The timer does not keep the process running. */
+export function after<T>(ms: number, value: T): Promise<T> {
   return new Promise((resolve) => {
     setTimeout(resolve, ms, value).unref()
   })

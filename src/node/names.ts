@@ -5,7 +5,7 @@
 
 import type { LookupAddress } from 'node:dns'
 import { lookup } from 'node:dns/promises'
-import { Dns, type DnsOptions, readText, type Service } from './dns.ts'
+import { after, Dns, type DnsOptions, readText, type Service } from './dns.ts'
 import { hostsAddresses } from './resolver-files.ts'
 import { Semaphore } from './semaphore.ts'
 
@@ -49,7 +49,7 @@ export function systemNames(options: SystemNamesOptions = {}): NameService {
       const known = listed(name)
       if (known.length > 0) return known
       const bySystem = one.ask(name)
-      const quick = await Promise.race([bySystem.catch(() => []), emptyAfter(HEAD_START_MS)])
+      const quick = await Promise.race([bySystem.catch(() => []), after(HEAD_START_MS, [])])
       return quick.length > 0
         ? quick
         : await firstOf(dns.addresses(name), bySystem, systemTimeoutMs)
@@ -78,16 +78,10 @@ async function firstOf(
   systemTimeoutMs: number,
 ): Promise<readonly string[]> {
   const withFallback = byDns.catch(async () => {
-    const found = await Promise.race([bySystem.catch(() => []), emptyAfter(systemTimeoutMs)])
+    const found = await Promise.race([bySystem.catch(() => []), after(systemTimeoutMs, [])])
     return found.length > 0 ? found : await byDns
   })
   return await Promise.race([withFallback, bySystem.catch(() => withFallback)])
-}
-
-function emptyAfter(ms: number): Promise<readonly string[]> {
-  return new Promise((resolve) => {
-    setTimeout(resolve, ms, []).unref()
-  })
 }
 
 async function getAddresses(name: string): Promise<readonly string[]> {

@@ -1,6 +1,7 @@
 // Resolves a name of this machine, for `bind` and `advertise`.
 
 import { ipKind, parseIp } from './address-text.ts'
+import { after } from './dns.ts'
 import type { NameService } from './names.ts'
 
 /** How long to wait for the name servers, which know the address that others use. */
@@ -17,9 +18,7 @@ export async function ownAddresses(
 ): Promise<readonly Uint8Array[]> {
   const ips = ipsIn(await names.lookup(host))
   if (host === 'localhost' || !ips.every(isLoopback)) return ips
-  const late = new Promise<readonly string[]>((resolve) => {
-    setTimeout(resolve, DNS_MS, []).unref()
-  })
+  const late = after(DNS_MS, [])
   const asked = names.addresses(host).catch(() => [])
   return [...ips, ...ipsIn(await Promise.race([asked, late]))]
 }

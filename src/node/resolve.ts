@@ -18,7 +18,7 @@ import {
   type UnresolvedSeed,
 } from '../host/index.ts'
 import { type Endpoint, ipKind, parseEndpoint, parseIp } from './address-text.ts'
-import { DnsError } from './dns.ts'
+import { after, DnsError } from './dns.ts'
 import { type NameService, systemNames } from './names.ts'
 import { ResolveRound } from './resolve-round.ts'
 import { callSeedFunction, FUNCTION_SEED } from './seed-function.ts'
@@ -336,9 +336,7 @@ async function gather(
   source: Source,
 ): Promise<readonly Address[]> {
   if (lookUps.length === 0) return []
-  const late = new Promise<readonly Address[]>((resolve) => {
-    setTimeout(resolve, SLOW_NAME_MS, []).unref()
-  })
+  const late = after(SLOW_NAME_MS, [])
   await Promise.any(lookUps).catch(({ errors }: AggregateError) => {
     throw errors.find((error) => !ABSENT.includes(codeOf(error))) ?? errors[0]
   })

@@ -5,7 +5,7 @@ import { type Exit, exits } from '../contract.ts'
 import type { Survey } from '../http/activity-shapes.ts'
 import { memberWait } from '../member-wait.ts'
 import type { Table } from '../terminal/table.ts'
-import { listed, visible } from '../terminal/text.ts'
+import { visibleList } from '../terminal/text.ts'
 import { gapsOf } from './summary.ts'
 
 const ASK_MS = 1500
@@ -65,7 +65,6 @@ export async function list<Row extends { readonly name: string }>(
   const gaps = gapsOf(survey)
   if (truncated.length > 0)
     gaps.push({ names: truncated, reason: `too many ${field} to list; give a prefix` })
-  for (const { names, reason } of gaps)
-    print.talk(`${listed(names.map((name) => visible(name)))}: ${reason}`)
+  for (const { names, reason } of gaps) print.talk(`${visibleList(names)}: ${reason}`)
   return gaps.length > 0 ? exits.partly : exits.done
 }

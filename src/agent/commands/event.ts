@@ -9,7 +9,7 @@ import { CommandError, type Exit, exits } from '../contract.ts'
 import type { CoverageJson } from '../http/shapes.ts'
 import { ANSWER_MS, SECOND_MEMBER_MS } from '../member-wait.ts'
 import { coverageTable, spreadText } from '../terminal/coverage-table.ts'
-import { listed, plural, visible } from '../terminal/text.ts'
+import { plural, visible, visibleList } from '../terminal/text.ts'
 import { measuredText } from '../terminal/time.ts'
 
 const ASK_MS = 500
@@ -81,7 +81,7 @@ function printCoverage(report: CoverageJson, { print }: CommandContext): void {
 
 function judge(report: CoverageJson): Exit {
   if (report.missing.length > 0) {
-    const who = listed(report.missing.map((one) => visible(one)))
+    const who = visibleList(report.missing)
     const hint = 'hearsay why NAME shows their status'
     throw new CommandError(exits.timedOut, `not received yet by ${who}`, hint)
   }

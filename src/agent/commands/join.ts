@@ -4,7 +4,7 @@ import type { CommandContext, RunCommand } from '../command.ts'
 import { CommandError, type Exit, exits, WAIT_MS_MAX } from '../contract.ts'
 import type { JoinedJson } from '../http/shapes.ts'
 import { ANSWER_MS } from '../member-wait.ts'
-import { listed, visible } from '../terminal/text.ts'
+import { visible, visibleList } from '../terminal/text.ts'
 
 /** Joins; exit 4 if only some members were reached, 7 if they belong to another cluster. */
 export const join: RunCommand = async (context) => {
@@ -14,7 +14,7 @@ export const join: RunCommand = async (context) => {
       kind: 'DryRun',
       body: { addresses },
       names: addresses,
-      text: () => print.line(`would join ${listed(addresses.map((one) => visible(one)))}`),
+      text: () => print.line(`would join ${visibleList(addresses)}`),
     })
     return exits.done
   }
@@ -33,7 +33,7 @@ function report(result: JoinedJson, { print }: CommandContext): Exit {
     names: result.reached,
     text: () => {
       if (result.reached.length > 0) {
-        print.line(`joined ${listed(result.reached.map((one) => visible(one)))}`)
+        print.line(`joined ${visibleList(result.reached)}`)
       }
     },
   })

@@ -4,7 +4,7 @@ import type { CommandContext, RunCommand } from '../command.ts'
 import { CommandError, type Exit, exits } from '../contract.ts'
 import { answerMs, exitOfAcks, syncQuery, writeWait } from '../kv/acks.ts'
 import { exitOfList, WHOLE } from '../kv/whole-list.ts'
-import { listed, plural, visible } from '../terminal/text.ts'
+import { plural, visible, visibleList } from '../terminal/text.ts'
 
 /** Adds elements to a set. */
 export const kvAdd: RunCommand = async (context) => await change(context, 'addElement', 'added')
@@ -51,7 +51,7 @@ async function change(
       done = await client.ask(route, { param, key, ...wait })
     } catch (error) {
       // The elements before the failed one are changed already; the later ones are not.
-      if (at > 0) print.talk(`${word} ${shownOf(elements.slice(0, at))}`)
+      if (at > 0) print.talk(`${word} ${visibleList(elements.slice(0, at))}`)
       throw error
     }
   }
@@ -59,11 +59,7 @@ async function change(
     kind: 'SetChanged',
     body: { name: param, elements, acked: done.acked, needed: done.needed },
     names: elements,
-    text: () => print.talk(`${word} ${shownOf(elements)}`),
+    text: () => print.talk(`${word} ${visibleList(elements)}`),
   })
   return exitOfAcks(done)
-}
-
-function shownOf(elements: readonly string[]): string {
-  return listed(elements.map((one) => visible(one)))
 }

@@ -7,7 +7,7 @@ import type { ViewsJson } from '../http/shapes.ts'
 import { memberWait } from '../member-wait.ts'
 import { agreementText } from '../terminal/members-table.ts'
 import type { Printer } from '../terminal/printer.ts'
-import { listed, plural, visible } from '../terminal/text.ts'
+import { listed, plural, visible, visibleList } from '../terminal/text.ts'
 
 const WAIT_MS = 2000
 
@@ -38,10 +38,9 @@ function printViews(report: ViewsJson, print: Printer): void {
     const theirView = `${visible(at)} sees ${visible(about)} as ${visible(theirs)}`
     print.line(`${theirView}, ${visible(report.self.name)} as ${visible(ours)}`)
   }
-  const names = (list: readonly string[]) => listed(list.map((one) => visible(one)))
-  if (report.silent.length > 0) print.talk(`no answer from ${names(report.silent)}`)
+  if (report.silent.length > 0) print.talk(`no answer from ${visibleList(report.silent)}`)
   if (report.cannotSay.length > 0) {
-    print.talk(`not supported by members that do not run hearsay: ${names(report.cannotSay)}`)
+    print.talk(`not supported by members that do not run hearsay: ${visibleList(report.cannotSay)}`)
   }
   print.talk(print.paintTalk('dim', summary(report)))
 }

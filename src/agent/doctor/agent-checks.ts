@@ -10,7 +10,7 @@ import { FUNCTION_SEED } from '../../node/seed-function.ts'
 import { surveyOf } from '../activity/survey.ts'
 import { reasonOf } from '../contract.ts'
 import type { Finding } from '../http/shapes.ts'
-import { listed, plural, visible } from '../terminal/text.ts'
+import { listed, plural, visible, visibleList } from '../terminal/text.ts'
 import { measuredText } from '../terminal/time.ts'
 import { type Symptom, seenFrom } from './causes.ts'
 import { broken, good, note, warning } from './findings.ts'
@@ -86,20 +86,18 @@ async function pingAll(node: Node, members: readonly Member[]): Promise<readonly
     const message = `${plural(members.length, 'member')} answered${byTcp.length === 0 ? ' by UDP' : ''}, the slowest in ${measuredText(slowest)}`
     return [good(byTcp.length === 0 ? 'udp' : 'ping', message), ...tcpFindings(node, byTcp)]
   }
-  const message = `no answer by UDP from ${shown(silent)}`
+  const message = `no answer by UDP from ${visibleList(silent)}`
   const fix =
     'check their load, and open the gossip port for UDP in both directions; hearsay why NAME shows details'
   const find = silent.length === members.length ? broken : warning
   return [seenFrom(node.name, silent, find('udp', message, fix)), ...tcpFindings(node, byTcp)]
 }
 
-const shown = (names: readonly string[]) => listed(names.map((name) => visible(name)))
-
 /** Names the members whose packets go by TCP, and the cause. */
 function tcpFindings(node: Node, names: readonly string[]): readonly Symptom[] {
   if (names.length === 0) return []
   const { tcpOnly, outboundOnly } = node.config()
-  const message = `packets go by TCP to ${shown(names)}`
+  const message = `packets go by TCP to ${visibleList(names)}`
   if (outboundOnly !== true && node.metrics().outbound_only === 1) {
     const fix = 'check --advertise and the firewall; for a worker, set --outbound-only'
     const text = `members cannot connect to ${node.address}, so ${message}`
@@ -126,7 +124,7 @@ async function dialSome(node: Node, members: readonly Member[]): Promise<readonl
   }
   const [first] = failed
   const names = failed.map((one) => one.name)
-  const message = `no exchange over TCP with ${shown(names)}: ${visible(first?.problem ?? '', 300)}`
+  const message = `no exchange over TCP with ${visibleList(names)}: ${visible(first?.problem ?? '', 300)}`
   const fix = 'check their load, and open the gossip port for TCP as well as UDP'
   return [seenFrom(node.name, names, warning('tcp', message, fix))]
 }
@@ -141,7 +139,7 @@ async function compareViews(node: Node): Promise<readonly Finding[]> {
       ? [good('views', 'all members that answered have the same member table')]
       : []
   }
-  const who = shown(others.flatMap((group) => group.members))
+  const who = visibleList(others.flatMap((group) => group.members))
   const fix =
     'hearsay views shows the differences; they are normal for seconds after a change, not for minutes'
   return [note('views', `different member table at ${who}`, fix)]
@@ -154,7 +152,7 @@ function namesFinding(
 ): Finding {
   const [first] = failures
   if (first === undefined) return good('dns', `${names.length} names of seeds can be resolved`)
-  const some = shown(failures.map(({ seed }) => seed))
+  const some = visibleList(failures.map(({ seed }) => seed))
   const message = `${failures.length} of ${names.length} names of seeds cannot be resolved: ${some}; ${visible(first.detail, 300)}`
   return warning('dns', message, 'correct them, or remove them from the list')
 }

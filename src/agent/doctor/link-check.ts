@@ -5,7 +5,7 @@ import { SLOW_FIX, SLOWED_CALLS } from '../../host/base/slow-texts.ts'
 import { slowMembersOf } from '../activity/summary.ts'
 import type { Survey } from '../http/activity-shapes.ts'
 import type { Finding } from '../http/shapes.ts'
-import { listed, plural, visible } from '../terminal/text.ts'
+import { listed, plural, visible, visibleList } from '../terminal/text.ts'
 import { measuredText } from '../terminal/time.ts'
 import { type Symptom, seenFrom } from './causes.ts'
 import { good, note, warning } from './findings.ts'
@@ -50,7 +50,7 @@ function linkFindings({ members, silent }: Survey, selfName: string): readonly S
     return [{ paths: stuck, ...warning('links', `stuck: ${listed(texts, 5)}`, FIX) }]
   }
   if (members.length > 0 && silent.length > 0) {
-    const names = listed(silent.map((name) => visible(name)))
+    const names = visibleList(silent)
     return [seenFrom(selfName, silent, note('links', `no answer over the link to ${names}`, FIX))]
   }
   return members.length > 1 ? [good('links', `no link of ${members.length} members is stuck`)] : []

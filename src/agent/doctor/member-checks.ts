@@ -9,7 +9,7 @@ import { differInFamily } from '../../host/base/address-families.ts'
 import { removalAdvice } from '../../host/base/removal-advice.ts'
 import { metricOf } from '../http/agent-side.ts'
 import type { Finding } from '../http/shapes.ts'
-import { listed, pasted, plural, visible } from '../terminal/text.ts'
+import { listed, pasted, plural, visible, visibleList } from '../terminal/text.ts'
 import { type Symptom, seenFrom } from './causes.ts'
 import { withPage } from './fault-check.ts'
 import { broken, good, note, warning } from './findings.ts'
@@ -62,16 +62,15 @@ function statuses({ self, members }: AgentFacts): readonly Symptom[] {
     members.filter((one) => one.status === status).map((one) => one.name)
   const failed = named('failed')
   const suspect = named('suspect')
-  const shown = (names: readonly string[]) => listed(names.map((name) => visible(name)))
   const findings: Finding[] = []
   if (failed.length > 0) {
     const fix = `hearsay why ${pasted(failed[0] ?? '')}; ${removalAdvice([pasted(failed[0] ?? '')])}`
-    findings.push(warning('members', `failed: ${shown(failed)}`, fix))
+    findings.push(warning('members', `failed: ${visibleList(failed)}`, fix))
   }
   if (suspect.length > 0) {
     const fix = `hearsay why ${pasted(suspect[0] ?? '')}`
     findings.push(
-      seenFrom(self.name, suspect, warning('members', `suspect: ${shown(suspect)}`, fix)),
+      seenFrom(self.name, suspect, warning('members', `suspect: ${visibleList(suspect)}`, fix)),
     )
   }
   return findings.length > 0

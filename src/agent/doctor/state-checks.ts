@@ -6,7 +6,7 @@ import { removalAdvice } from '../../host/base/removal-advice.ts'
 import { countedFaults } from '../../host/reports/faults/fault-table.ts'
 import { metricOf } from '../http/agent-side.ts'
 import type { Finding } from '../http/shapes.ts'
-import { listed, pasted, plural, visible } from '../terminal/text.ts'
+import { pasted, plural, visibleList } from '../terminal/text.ts'
 import { measuredText } from '../terminal/time.ts'
 import { broken, note, warning } from './findings.ts'
 
@@ -68,11 +68,10 @@ function waiting({ metrics, members, waitingFor }: StateFacts): readonly Finding
   const unknown = waitingFor.filter((name) => !names.has(name))
   if (!isMost && unknown.length === 0) return []
   const fix = `hearsay kv stats -o name lists all of them; ${removalAdvice([pasted(unknown[0] ?? first)])}`
-  const shown = (some: readonly string[]) => listed(some.map((name) => visible(name)))
   if (isMost) {
-    const message = `majorities fail and tombstones are kept, because half of the members or more are absent: ${shown(waitingFor)}`
+    const message = `majorities fail and tombstones are kept, because half of the members or more are absent: ${visibleList(waitingFor)}`
     return [warning('waiting', message, fix)]
   }
-  const message = `tombstones are kept for absent members of which this one has no record: ${shown(unknown)}`
+  const message = `tombstones are kept for absent members of which this one has no record: ${visibleList(unknown)}`
   return [note('waiting', message, fix)]
 }

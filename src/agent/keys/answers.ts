@@ -6,7 +6,7 @@ import { type Exit, exits } from '../contract.ts'
 import type { KeyChangedJson } from '../http/key-routes.ts'
 import { memberWait } from '../member-wait.ts'
 import type { Printer } from '../terminal/printer.ts'
-import { listed, plural, visible } from '../terminal/text.ts'
+import { plural, visible, visibleList } from '../terminal/text.ts'
 
 const WAIT_MS = 5000
 
@@ -35,12 +35,12 @@ export function gapsExit({ silent, cannotSay, refused }: Gaps): Exit {
 
 /** Names the members that a step did not reach. */
 export function printGaps({ silent, cannotSay, refused, away }: Gaps, print: Printer): void {
-  const names = (list: readonly string[]) => listed(list.map((one) => visible(one)))
   const warn = (line: string) => print.talk(`${print.paintTalk('yellow', 'warning:')} ${line}`)
   for (const { name, reason } of refused) warn(`${visible(name)} ${visible(reason, 200)}`)
-  if (silent.length > 0) warn(`no answer from ${names(silent)}`)
+  if (silent.length > 0) warn(`no answer from ${visibleList(silent)}`)
   if (cannotSay.length > 0) {
-    warn(`${names(cannotSay)} need a restart to change keys: they do not run hearsay`)
+    warn(`${visibleList(cannotSay)} need a restart to change keys: they do not run hearsay`)
   }
-  if (away.length > 0) print.talk(`failed members, which may return with old keys: ${names(away)}`)
+  if (away.length > 0)
+    print.talk(`failed members, which may return with old keys: ${visibleList(away)}`)
 }

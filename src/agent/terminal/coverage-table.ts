@@ -3,7 +3,7 @@
 
 import type { CoverageJson } from '../http/shapes.ts'
 import type { Table } from './table.ts'
-import { listed, plural, visible } from './text.ts'
+import { plural, visibleList } from './text.ts'
 import { measuredText } from './time.ts'
 
 /** Builds one row for each member that received it, the earliest first. */
@@ -29,13 +29,12 @@ export function spreadText(report: CoverageJson): string {
   const after = measuredText(Math.max(0, (last?.atMs ?? 0) - originOf(report)))
   const spread =
     heard.length > 1 ? `, the last one after ${after}, over at most ${plural(hops, 'hop')}` : ''
-  const names = (list: readonly string[]) => listed(list.map((one) => visible(one)))
-  const lacking = missing.length === 0 ? '' : `; not yet by ${names(missing)}`
-  const quiet = silent.length === 0 ? '' : `; no answer from ${names(silent)}`
+  const lacking = missing.length === 0 ? '' : `; not yet by ${visibleList(missing)}`
+  const quiet = silent.length === 0 ? '' : `; no answer from ${visibleList(silent)}`
   const mute =
     cannotSay.length === 0
       ? ''
-      : `; unknown for members that do not run hearsay: ${names(cannotSay)}`
+      : `; unknown for members that do not run hearsay: ${visibleList(cannotSay)}`
   return `received by ${heard.length} of ${all}${spread}${lacking}${quiet}${mute}`
 }
 

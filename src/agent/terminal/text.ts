@@ -46,3 +46,8 @@ export function listed(items: readonly string[], max = 8): string {
   if (items.length < 2) return items.join('')
   return `${items.slice(0, -1).join(', ')} and ${items[items.length - 1] ?? ''}`
 }
+
+/** The same for names from other members, which it escapes. */
+export function visibleList(names: readonly string[]): string {
+  return listed(names.map((name) => visible(name)))
+}

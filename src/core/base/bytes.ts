@@ -260,3 +260,21 @@ export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {
   for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false
   return true
 }
+
+/** Writes a number of six bytes in place. Returns the position behind it. */
+export function putUint48(target: Uint8Array, at: number, value: number): number {
+  const high = Math.floor(value / TWO_32)
+  target[at] = high >>> 8
+  target[at + 1] = high
+  target[at + 2] = value >>> 24
+  target[at + 3] = value >>> 16
+  target[at + 4] = value >>> 8
+  target[at + 5] = value
+  return at + 6
+}
+
+export function uint48At(bytes: Uint8Array, at: number): number {
+  let value = 0
+  for (let i = 0; i < 6; i++) value = value * 256 + (bytes[at + i] ?? 0)
+  return value
+}

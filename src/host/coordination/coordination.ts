@@ -133,6 +133,7 @@ export class Coordination implements Part {
     activity.jobs.histories = histories.reports
     this.#trustee = new Trustee({
       config,
+      showsExits: leases.showsExits,
       host: this.tables.host,
       client: leases.client,
       council: leases.council,

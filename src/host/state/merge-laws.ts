@@ -1,6 +1,8 @@
 // Checks whether a merge function of an application gives the same result on all nodes. The order,
 // the grouping and the number of merges must not matter.
 
+import { equalBytes } from '../../core/index.ts'
+
 /** A merge of values as bytes; values are equal if their bytes are. */
 export type Merge = (one: Uint8Array, other: Uint8Array) => Uint8Array
 
@@ -12,7 +14,7 @@ export function brokenLaw(merge: Merge, values: readonly Uint8Array[]): string |
       if (problem !== undefined) return problem
       const together = merge(one, other)
       for (const third of values) {
-        if (!equal(merge(together, third), merge(one, merge(other, third)))) {
+        if (!equalBytes(merge(together, third), merge(one, merge(other, third)))) {
           return 'it is not associative: the result for three values depends on their grouping'
         }
       }
@@ -23,17 +25,13 @@ export function brokenLaw(merge: Merge, values: readonly Uint8Array[]): string |
 
 function brokenByTwo(merge: Merge, one: Uint8Array, other: Uint8Array): string | undefined {
   const together = merge(one, other)
-  if (!equal(merge(one, one), one))
+  if (!equalBytes(merge(one, one), one))
     return 'it is not idempotent: merging a value with itself must not change it'
-  if (!equal(together, merge(other, one))) {
+  if (!equalBytes(together, merge(other, one))) {
     return 'it is not commutative: the result depends on the order of the two values'
   }
-  if (equal(merge(together, one), together) && equal(merge(together, other), together)) {
+  if (equalBytes(merge(together, one), together) && equalBytes(merge(together, other), together)) {
     return undefined
   }
   return 'it is not idempotent: merging the same value again must not change the result'
-}
-
-function equal(one: Uint8Array, other: Uint8Array): boolean {
-  return one.length === other.length && one.every((byte, at) => byte === other[at])
 }

@@ -1,7 +1,14 @@
 // The own keys of a node as applications use them: writes as promises, reads as copies, a watch as
 // an iterator. Makes no decisions; the core keeps the state.
 
-import type { MemberView, Millis, Notice, StateItem, StateReads } from '../../core/index.ts'
+import {
+  isLiving,
+  type MemberView,
+  type Millis,
+  type Notice,
+  type StateItem,
+  type StateReads,
+} from '../../core/index.ts'
 import type { OwnWriteOptions, WriteOptions, Written } from '../api/shared-kinds-api.ts'
 import type {
   KeysOf,
@@ -181,10 +188,7 @@ export class OwnState {
     return this.#parts.reads.nodes().filter(this.#isLiving).sort()
   }
 
-  readonly #isLiving = (name: string): boolean => {
-    const status = this.#parts.memberView(name)?.status
-    return status === 'alive' || status === 'suspect'
-  }
+  readonly #isLiving = (name: string): boolean => isLiving(this.#parts.memberView(name))
 
   #keyOf(node: string, { key, value, version, expiresMs }: StateItem): StateKey {
     const isMortal = expiresMs !== Number.POSITIVE_INFINITY

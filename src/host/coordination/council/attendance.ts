@@ -4,7 +4,8 @@
 // Invariant: silence is never an end. A process has ended if it has left, if its port has refused a connection, or
 // if another process has taken its address. The table forgets that when a successor takes the name, so it is kept here.
 
-import type { Change, MemberView, Millis } from '../../../core/index.ts'
+import { BoundedMap } from '../../../core/base/bounded-map.ts'
+import { type Change, isLiving, type MemberView, type Millis } from '../../../core/index.ts'
 import type { Clock } from '../../base/clock.ts'
 import type { Roster } from '../hand-over/roster.ts'
 import type { TableHost } from '../hand-over/table.ts'
@@ -46,7 +47,7 @@ export class Attendance {
   /** The living members of a release without the council. */
   readonly outdated = new Set<string>()
   /** The members of that release that have fallen silent, by their address. They may go on granting keys. */
-  readonly lostOutdated = new Map<string, Absentee>()
+  readonly lostOutdated = new BoundedMap<string, Absentee>(REMEMBERED_MAX)
   /** The living members whose meta is too full to show their release, and that have not answered yet. */
   readonly unchecked = new Set<string>()
   readonly #selfName: string
@@ -55,11 +56,11 @@ export class Attendance {
   readonly #processId: string
   /** Whether a refused connection proves the exit of a member that accepts connections. */
   readonly #showsExits: boolean
-  readonly #latestMsByRun = new Map<string, Millis>()
+  readonly #latestMsByRun = new BoundedMap<string, Millis>(REMEMBERED_MAX)
   readonly #presenceByName = new Map<string, Presence>()
-  readonly #endByRun = new Map<string, End>()
-  readonly #endedMsByAddress = new Map<string, Millis>()
-  readonly #silentByAddress = new Map<string, Silent>()
+  readonly #endByRun = new BoundedMap<string, End>(REMEMBERED_MAX)
+  readonly #endedMsByAddress = new BoundedMap<string, Millis>(REMEMBERED_MAX)
+  readonly #silentByAddress = new BoundedMap<string, Silent>(REMEMBERED_MAX)
   /** Since when the seats of the term have had no quorum in the table; Infinity while they have one. */
   quorumLostMs = Number.NEGATIVE_INFINITY
   /** When a member that accepts no connections last failed. */
@@ -78,10 +79,10 @@ export class Attendance {
 
   /** Returns whether another process has taken the name. */
   memberChanged(member: MemberView, change: Change): boolean {
-    const { name, runId, status } = member
+    const { name, runId } = member
     if (!member.hearsay) return false
     const [before, address] = [this.#presenceByName.get(name), String(member.address)]
-    if (status === 'dead' || status === 'left') {
+    if (!isLiving(member)) {
       if (change !== 'forget') this.#noteAbsence(member, address)
       return false
     }
@@ -112,26 +113,26 @@ export class Attendance {
     const hasClosed =
       nowMs < (this.#presenceByName.get(name)?.closedMs ?? Number.NEGATIVE_INFINITY) + VERDICT_MS
     const mayHaveExited = status === 'dead' && hasClosed && (isLeaf || !this.#showsExits)
-    if (mayHaveExited) remember(this.#latestMsByRun, `${runOf(runId)} ${name}`, nowMs + LEASE_MS)
+    if (mayHaveExited) this.#latestMsByRun.setNewest(`${runOf(runId)} ${name}`, nowMs + LEASE_MS)
     this.#presenceByName.delete(name)
     this.unchecked.delete(name)
     const isOutdated = this.outdated.delete(name)
     if (status === 'left' || hasCrashed) {
       this.#noteEnd(name, runId, status === 'left' ? 'left' : 'exited')
       this.forget(address)
-      remember(this.#endedMsByAddress, address, nowMs)
+      this.#endedMsByAddress.setNewest(address, nowMs)
     } else if (isLeaf) this.leafSilentMs = nowMs
     else if (!isOutdated || mayHaveExited) this.noteSilence({ name, address })
-    else remember(this.lostOutdated, address, { name, address, isOutdated })
+    else this.lostOutdated.setNewest(address, { name, address, isOutdated })
   }
 
   noteSilence({ name, address }: Absentee): void {
     if (!this.#silentByAddress.has(address))
-      remember(this.#silentByAddress, address, { name, address, sinceMs: this.#clock.now() })
+      this.#silentByAddress.setNewest(address, { name, address, sinceMs: this.#clock.now() })
   }
 
   #noteEnd(name: string, runId: number | undefined, end: End): void {
-    remember(this.#endByRun, `${runOf(runId)} ${name}`, end)
+    this.#endByRun.setNewest(`${runOf(runId)} ${name}`, end)
   }
 
   /** Takes the word of an operator that the missing process of this name has stopped for good. Returns whether one was missed. */
@@ -143,10 +144,10 @@ export class Attendance {
     const silent = [...this.silent, ...this.lostOutdated.values()].filter(
       (one) => one.name === name,
     )
-    for (const { process } of missing) remember(this.#endByRun, keyOf(name, process), 'removed')
+    for (const { process } of missing) this.#endByRun.setNewest(keyOf(name, process), 'removed')
     for (const { address } of [...missing, ...silent]) {
       this.forget(address)
-      remember(this.#endedMsByAddress, address, Number.POSITIVE_INFINITY)
+      this.#endedMsByAddress.setNewest(address, Number.POSITIVE_INFINITY)
     }
     return missing.length + silent.length > 0
   }
@@ -174,7 +175,7 @@ export class Attendance {
   readonly mayLive = ({ name, process }: Seat): boolean => {
     if (process === this.#processId) return true
     const view = this.#roster.view(name)
-    if (view === undefined || view.status === 'dead' || view.status === 'left') return false
+    if (view === undefined || !isLiving(view)) return false
     return view.runId === undefined || process.startsWith(`${runOf(view.runId)}.`)
   }
 
@@ -262,9 +263,3 @@ export class Attendance {
 }
 
 const keyOf = (name: string, process: string) => `${process.slice(0, process.indexOf('.'))} ${name}`
-
-function remember<T>(map: Map<string, T>, key: string, value: T): void {
-  map.delete(key)
-  map.set(key, value)
-  if (map.size > REMEMBERED_MAX) map.delete(map.keys().next().value as string)
-}

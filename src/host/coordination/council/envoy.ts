@@ -1,6 +1,7 @@
 // Asks members, or this node itself, the questions of messages.ts, and copies claims between their tables.
 // It remembers how far it has copied from and to each process, so a further change of the term moves only the rest.
 
+import { BoundedMap } from '../../../core/base/bounded-map.ts'
 import { answerWaitMs } from '../../../core/base/waits.ts'
 import { isUnsupported } from '../../network/links/errors.ts'
 import type { TableHost } from '../hand-over/table.ts'
@@ -52,7 +53,9 @@ export class Envoy {
   /** The members that owe an answer, each with the number of questions that still wait. */
   readonly unanswered = new Map<string, number>()
   readonly #parts: EnvoyParts
-  readonly #cursorsByProcess = new Map<string, { pulled: Cursor; pushed: Cursor }>()
+  readonly #cursorsByProcess = new BoundedMap<string, Record<'pulled' | 'pushed', Cursor>>(
+    CURSORS_MAX,
+  )
 
   constructor(parts: EnvoyParts) {
     this.#parts = parts
@@ -135,10 +138,7 @@ export class Envoy {
       pulled: { next: 0, whole: 0 },
       pushed: { next: 0, whole: 0 },
     }
-    this.#cursorsByProcess.delete(process)
-    this.#cursorsByProcess.set(process, cursors)
-    const [oldest = ''] = this.#cursorsByProcess.keys()
-    if (this.#cursorsByProcess.size > CURSORS_MAX) this.#cursorsByProcess.delete(oldest)
+    this.#cursorsByProcess.setNewest(process, cursors)
     return cursors
   }
 }

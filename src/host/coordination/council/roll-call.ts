@@ -5,6 +5,7 @@ import { isLoopbackHost } from '../../../core/base/address.ts'
 import {
   Address,
   type Config,
+  isLiving,
   type JoinFailure,
   type JoinTarget,
   type Reads,
@@ -267,9 +268,7 @@ class RollCall {
 
   /** The addresses of the living members, also of other programs. */
   #present(): ReadonlySet<string> {
-    const living = this.#parts.machine
-      .memberViews()
-      .filter(({ status }) => status === 'alive' || status === 'suspect')
+    const living = this.#parts.machine.memberViews().filter(isLiving)
     return new Set(living.map(({ address }) => String(address)))
   }
 }

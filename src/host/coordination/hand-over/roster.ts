@@ -6,6 +6,7 @@
 
 import {
   type Change,
+  isLiving,
   type MemberView,
   type Millis,
   Random,
@@ -99,7 +100,8 @@ export class Roster {
 
   /** False for a member that has connected before its join is known here. */
   isGone(name: string): boolean {
-    return isGone(this.view(name))
+    const view = this.view(name)
+    return view !== undefined && !isLiving(view)
   }
 
   /** Makes a restart of this process visible to all members. */
@@ -131,7 +133,7 @@ export class Roster {
 
   #classify(member: MemberView): void {
     const { name, isLeaf = false, meta } = member
-    include(this.#leaves, name, isLeaf && !isGone(member))
+    include(this.#leaves, name, isLeaf && isLiving(member))
     include(this.#lackingRoom, name, meta.length > META_WITH_ROOM_BYTES_MAX && mayKeep(member))
   }
 
@@ -152,10 +154,6 @@ function include(names: Set<string>, name: string, isIncluded: boolean): boolean
   return isIncluded ? names.size < names.add(name).size : names.delete(name)
 }
 
-function isGone(view: MemberView | undefined): boolean {
-  return view?.status === 'dead' || view?.status === 'left'
-}
-
 export function mayKeep(view: MemberView): boolean {
-  return view.hearsay && view.isLeaf !== true && !isGone(view)
+  return view.hearsay && view.isLeaf !== true && isLiving(view)
 }

@@ -2,7 +2,7 @@
 // for the same lease. One with another set can serve a handler beside this node, and so get a higher token.
 
 import { BoundedMap } from '../../../core/base/bounded-map.ts'
-import type { MemberView } from '../../../core/index.ts'
+import { isLiving, type MemberView } from '../../../core/index.ts'
 import { hashOf } from '../../base/rendezvous.ts'
 import { isInternal } from '../../base/reserved-names.ts'
 import type { Handlers } from '../../messaging/requests/handlers.ts'
@@ -49,8 +49,8 @@ export class HandlerSets {
     if (this.#own !== undefined) return this.#own
     const { handlers, memberViews, selfName } = this.#parts
     const revision = ++this.#revision
-    for (const { name, offers, status } of memberViews()) {
-      if (name === selfName || !offers || (status !== 'alive' && status !== 'suspect')) continue
+    for (const { name, offers } of memberViews().filter(isLiving)) {
+      if (name === selfName || !offers) continue
       this.#forgottenRevision =
         this.#revisionByFilter.setNewest(offers, revision) ?? this.#forgottenRevision
     }

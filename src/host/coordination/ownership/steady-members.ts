@@ -5,7 +5,7 @@
 // Invariant: it applies the member's row of that moment, so further changes neither prolong the wait
 // nor get lost. A node that has just joined adds members at once, or it would own all keys meanwhile.
 
-import type { MemberView, Millis } from '../../../core/index.ts'
+import { isLiving, type MemberView, type Millis } from '../../../core/index.ts'
 import type { Alarm, Clock } from '../../base/clock.ts'
 
 type Tags = ReadonlyMap<string, string>
@@ -104,8 +104,8 @@ export class SteadyMembers {
 }
 
 /** The tags of a member that may own keys, else undefined. */
-function tagsOf({ status, hearsay, tags }: MemberView): Tags | undefined {
-  return hearsay && (status === 'alive' || status === 'suspect') ? tags : undefined
+function tagsOf(view: MemberView): Tags | undefined {
+  return view.hearsay && isLiving(view) ? view.tags : undefined
 }
 
 function areEqual(one: Tags | undefined, other: Tags | undefined): boolean {

@@ -9,7 +9,14 @@
 // events, one member carries a mark. A newcomer never has it, since it is set with a delay. A node that first sees
 // such a member after its own join has met another cluster.
 
-import { type Config, MARK, type MemberView, type Millis, type Reads } from '../../../core/index.ts'
+import {
+  type Config,
+  isLiving,
+  MARK,
+  type MemberView,
+  type Millis,
+  type Reads,
+} from '../../../core/index.ts'
 import type { Commands } from '../../base/async/commands.ts'
 import type { Clock } from '../../base/clock.ts'
 import { Deadline } from '../../base/deadline.ts'
@@ -135,7 +142,6 @@ export class Separation implements Part {
 }
 
 const hasMark = ({ marks }: MemberView) => marks?.includes(MARK.history) === true
-const isLiving = ({ status }: MemberView) => status === 'alive' || status === 'suspect'
 
 /** The suspects, and the failed members that may still run and that no new one has replaced; the latest first. */
 function silentAmong(others: readonly MemberView[], clusterSize: number): readonly MemberView[] {

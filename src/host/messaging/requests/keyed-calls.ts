@@ -4,6 +4,7 @@
 // Invariant: once a request of a lane is turned away, so is each later one. Otherwise it would run before the
 // earlier one, which its caller sends again (lanes.ts).
 
+import { BoundedMap } from '../../../core/base/bounded-map.ts'
 import type { KeyOwnership } from '../../api/ownership-api.ts'
 import { inMicrotask } from '../../base/async/waiting.ts'
 import { COST_BYTES } from '../../base/budget.ts'
@@ -74,9 +75,8 @@ export class KeyedCalls {
   }
 
   noteMove(caller: string, lane: number, move: Move): void {
-    const moved = this.#movedByCaller.get(caller) ?? new Map<number, Move>()
+    const moved = this.#movedByCaller.get(caller) ?? new BoundedMap<number, Move>(MOVED_LANES_MAX)
     this.#movedByCaller.set(caller, moved.set(lane, move))
-    if (moved.size > MOVED_LANES_MAX) moved.delete(moved.keys().next().value as number)
   }
 
   sessionEnded(member: string): void {

@@ -1,6 +1,7 @@
 // The sequence header in front of a published message. It links the message to the previous one of its topic,
 // so that a subscriber can keep the order across both routes, and can tell what it has missed.
 
+import { putUint48, uint48At } from '../../../core/base/bytes.ts'
 import type { Parcel } from '../../network/links/parcel.ts'
 import { SEQUENCE_KIND } from '../messages/envelope.ts'
 
@@ -15,7 +16,6 @@ export interface Sequence {
   readonly isSwitch: boolean
 }
 
-const NUMBER_BYTES = 6
 const AT = { isSwitch: 1, run: 2, serial: 8, previous: 14 } as const
 export const SEQUENCE_BYTES = 20
 
@@ -23,9 +23,9 @@ export const SEQUENCE_BYTES = 20
 export function writeSequence(sequence: Sequence, bytes: Uint8Array): void {
   bytes[0] = SEQUENCE_KIND
   bytes[AT.isSwitch] = sequence.isSwitch ? 1 : 0
-  writeNumber(bytes, AT.run, sequence.run)
-  writeNumber(bytes, AT.serial, sequence.serial)
-  writeNumber(bytes, AT.previous, sequence.previous)
+  putUint48(bytes, AT.run, sequence.run)
+  putUint48(bytes, AT.serial, sequence.serial)
+  putUint48(bytes, AT.previous, sequence.previous)
 }
 
 /** A copy for the tree. Its predecessor may have taken only the direct route. */
@@ -43,22 +43,9 @@ export function withoutSequence({ head, body }: Parcel): Parcel {
 export function decodeSequence(bytes: Uint8Array): Sequence | undefined {
   if (bytes[0] !== SEQUENCE_KIND || bytes.length < SEQUENCE_BYTES) return undefined
   return {
-    run: readNumber(bytes, AT.run),
-    serial: readNumber(bytes, AT.serial),
-    previous: readNumber(bytes, AT.previous),
+    run: uint48At(bytes, AT.run),
+    serial: uint48At(bytes, AT.serial),
+    previous: uint48At(bytes, AT.previous),
     isSwitch: bytes[AT.isSwitch] === 1,
   }
-}
-
-function writeNumber(bytes: Uint8Array, at: number, value: number): void {
-  const high = Math.floor(value / 2 ** 32)
-  bytes[at] = high >>> 8
-  bytes[at + 1] = high
-  for (let i = 0; i < 4; i++) bytes[at + 2 + i] = value >>> (24 - 8 * i)
-}
-
-function readNumber(bytes: Uint8Array, at: number): number {
-  let value = 0
-  for (let i = 0; i < NUMBER_BYTES; i++) value = value * 256 + (bytes[at + i] ?? 0)
-  return value
 }

@@ -8,6 +8,7 @@
 // A frame has a flag if its sender awaits none of its open receipts. So the latest frame alone says whether
 // a receipt may be late, and an empty one without the flag asks for it.
 
+import { putUint48, uint48At } from '../../../core/base/bytes.ts'
 import type { Millis, StreamId } from '../../../core/index.ts'
 import { LINK_LENGTH_BYTES, LINK_PLAIN_BYTES_MAX, LinkFrames } from '../../../core/wire/index.ts'
 import { Incoming } from './incoming.ts'
@@ -167,7 +168,7 @@ export class Connection {
     let dataBytes = 0
     while (queue.isUnwritten && dataBytes + most <= WRITE_BYTES) {
       const frame = borrowBytes(from + queue.unwrittenBytes(most, true)).fill(0, 0, from)
-      writeNumber(frame, LINK_LENGTH_BYTES + NUMBER_BYTES, flag)
+      putUint48(frame, LINK_LENGTH_BYTES + NUMBER_BYTES, flag)
       queue.fill(frame, from, nowMs)
       dataBytes += frame.length - from
       parts.push(...LinkFrames.packShared(frames, frame))
@@ -222,11 +223,11 @@ export class Connection {
     const frame = allocate(LINK_LENGTH_BYTES + headBytes + copiedBytes)
     // Messages behind the last refusal that fits are confirmed by the next frame.
     const confirmed = refused.length > 0 ? refusedNumber(told.at(-1) ?? taken) : taken
-    let at = writeNumber(frame, LINK_LENGTH_BYTES, confirmed)
+    let at = putUint48(frame, LINK_LENGTH_BYTES, confirmed)
     const flag = queue.isAwaited ? 0 : UNAWAITED
-    at = writeNumber(frame, at, this.#receivedBytes + flag)
+    at = putUint48(frame, at, this.#receivedBytes + flag)
     frame[at++] = told.length
-    for (const number of told) at = writeNumber(frame, at, number)
+    for (const number of told) at = putUint48(frame, at, number)
     queue.fill(frame, at, nowMs)
     const largeMax = Math.min(room, LINK_PLAIN_BYTES_MAX) - headBytes - copiedBytes
     const large = isLarge ? queue.takeLarge(largeMax) : undefined
@@ -274,10 +275,10 @@ export class Connection {
     const from = HEAD_BYTES + refusals * NUMBER_BYTES
     if (content.length < from) return undefined
     for (let i = 0; i < refusals; i++) {
-      queue.refuse(readNumber(content, HEAD_BYTES + i * NUMBER_BYTES))
+      queue.refuse(uint48At(content, HEAD_BYTES + i * NUMBER_BYTES))
     }
-    queue.confirm(readNumber(content, 0))
-    const flagged = readNumber(content, NUMBER_BYTES)
+    queue.confirm(uint48At(content, 0))
+    const flagged = uint48At(content, NUMBER_BYTES)
     this.isAwaited = flagged < UNAWAITED
     const receivedBytes = Math.min(flagged % UNAWAITED, this.#writtenBytes)
     // The member has all bytes of a message and still waits for its end, so its length was damaged.
@@ -301,21 +302,4 @@ export class Connection {
     }
     return this.#incoming.push(data, count, isOwned)
   }
-}
-
-function writeNumber(target: Uint8Array, at: number, value: number): number {
-  const high = Math.floor(value / 0x1_0000_0000)
-  target[at] = high >>> 8
-  target[at + 1] = high
-  target[at + 2] = value >>> 24
-  target[at + 3] = value >>> 16
-  target[at + 4] = value >>> 8
-  target[at + 5] = value
-  return at + NUMBER_BYTES
-}
-
-function readNumber(bytes: Uint8Array, at: number): number {
-  let value = 0
-  for (let i = 0; i < NUMBER_BYTES; i++) value = value * 256 + (bytes[at + i] ?? 0)
-  return value
 }

@@ -9,6 +9,7 @@ import {
   type Change,
   type Config,
   HearsayError,
+  isLiving,
   type MemberView,
   type Millis,
   type Notice,
@@ -155,7 +156,7 @@ export class Links {
   /** Whether a member lives, and takes messages over a link. */
   isLivingPeer(name: string): boolean {
     const member = this.#parts.machine.memberView(name)
-    return member?.hearsay === true && !isGone(member)
+    return member?.hearsay === true && isLiving(member)
   }
 
   /**
@@ -350,16 +351,12 @@ export class Links {
   }
 }
 
-function isGone({ status }: MemberView): boolean {
-  return status === 'dead' || status === 'left'
-}
-
 function problemWith(to: string, member: MemberView | undefined): HearsayError | undefined {
   if (member === undefined) {
     const text = `send: no member is called ${to}; members() lists those there are`
     return new HearsayError('HEARSAY_NO_SUCH_MEMBER', text)
   }
-  if (isGone(member)) {
+  if (!isLiving(member)) {
     return notTaken('gone', to, member.status === 'left' ? 'has left' : 'has failed')
   }
   return member.hearsay ? undefined : notTaken('release', to)

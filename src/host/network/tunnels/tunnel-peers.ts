@@ -1,7 +1,13 @@
 // Knows which addresses accept tunnels. It reads the member table only when it is asked after a change,
 // so it costs nothing while UDP works.
 
-import type { Address, AddressKey, MemberView, Reads } from '../../../core/index.ts'
+import {
+  type Address,
+  type AddressKey,
+  isLiving,
+  type MemberView,
+  type Reads,
+} from '../../../core/index.ts'
 
 export class TunnelPeers {
   readonly #machine: Reads
@@ -55,5 +61,3 @@ export class TunnelPeers {
     return candidates.every((one) => one.hearsay)
   }
 }
-
-const isLiving = ({ status }: MemberView) => status === 'alive' || status === 'suspect'

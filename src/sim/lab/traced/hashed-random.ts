@@ -1,6 +1,8 @@
 // Random decisions that do not depend on their order: the same question always gets the same
 // answer. The answer is a hash of the seed and up to three numbers (the last step of MurmurHash 3).
 
+import { mix } from '../../../core/base/hash.ts'
+
 const WORDS = 4_294_967_296
 
 export class Chances {
@@ -21,11 +23,4 @@ export class Chances {
   below(bound: number, a: number, b = 0, c = 0): number {
     return Math.floor(this.bits(a, b, c) * (bound / WORDS))
   }
-}
-
-function mix(value: number): number {
-  let x = value | 0
-  x = Math.imul(x ^ (x >>> 16), 0x85ebca6b)
-  x = Math.imul(x ^ (x >>> 13), 0xc2b2ae35)
-  return x ^ (x >>> 16)
 }

@@ -4,7 +4,7 @@
 // with a resolved write, so this node catches up with all. That also shows that a mark names writes which no member has.
 // Invariant: a holder begins without the writes of a mark only if their writer is gone, or if this node refuses them.
 
-import type { WriteMark } from '../../../../core/index.ts'
+import { isLiving, type WriteMark } from '../../../../core/index.ts'
 import { ENDED } from '../../../base/async/on-abort.ts'
 import { pause } from '../../../base/async/waiting.ts'
 import type { EarlierWrites } from '../../../messaging/messages/earlier-writes.ts'
@@ -49,8 +49,7 @@ export class EarlierHolders {
   }
 
   #lives({ name }: Trace): boolean {
-    const status = this.#parts.host.roster.view(name)?.status
-    return status === 'alive' || status === 'suspect'
+    return isLiving(this.#parts.host.roster.view(name))
   }
 
   async #await(key: string, rows: readonly TraceRow[]): Promise<readonly Trace[] | undefined> {

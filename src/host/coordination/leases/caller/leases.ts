@@ -95,6 +95,7 @@ export class Leases implements AttemptParts {
   readonly random: Random
   readonly reports: Reports
   readonly runs: Runs
+  readonly showsExits: boolean
   readonly stalls: Stalls
   readonly tokens: Tokens
   readonly traces: Traces
@@ -103,7 +104,6 @@ export class Leases implements AttemptParts {
   lostCount = 0
   readonly #earlier: EarlierHolders
   readonly #allowsSplit: boolean
-  readonly #showsExits: boolean
   readonly #isReady: () => boolean
   readonly #lockPauses: WaitGroup
   readonly #votes: VoteQueue
@@ -117,7 +117,7 @@ export class Leases implements AttemptParts {
 
   constructor(parts: LeasesParts) {
     const { host, council, faults, limits, runs, tokens, voter, allowsSplit } = parts
-    this.#showsExits = parts.showsExits
+    this.showsExits = parts.showsExits
     this.#isReady = parts.isReady
     this.host = host
     this.council = council
@@ -423,7 +423,7 @@ export class Leases implements AttemptParts {
       run,
       clock,
       leaseMs: call.leaseMs ?? LEASE_MS,
-      showsExit: this.#showsExits && !this.host.roster.leaves.has(this.host.selfName),
+      showsExit: this.showsExits && !this.host.roster.leaves.has(this.host.selfName),
       onLost: ({ message }) => {
         this.faults.count('lease', titleOf(call))
         // A member loses hundreds of shards at once, and they log one line.

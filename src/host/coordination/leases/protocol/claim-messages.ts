@@ -126,17 +126,7 @@ export function readReply(text: string, now: Millis): Reply {
 export function writeClaim(claim: Claim, now: Millis): object {
   const { key, run, holder, address, stage, token, hasFailed, traces } = claim
   const ttlMs = Math.min(Math.max(0, Math.ceil(claim.untilMs - now)), CLAIM_MS_MAX)
-  if (stage === 'done')
-    return {
-      key,
-      run,
-      holder,
-      token,
-      ttlMs,
-      traces,
-      isDone: true,
-      hasFailed: hasFailed || undefined,
-    }
+  const isDone = stage === 'done' || undefined
   return {
     key,
     run,
@@ -144,7 +134,9 @@ export function writeClaim(claim: Claim, now: Millis): object {
     token,
     ttlMs,
     traces,
-    address,
+    address: isDone ? undefined : address,
+    isDone,
+    hasFailed: (isDone && hasFailed) || undefined,
     isTentative: stage === 'tentative' || undefined,
   }
 }

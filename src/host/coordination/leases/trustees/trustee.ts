@@ -26,6 +26,8 @@ export interface TrusteeParts {
   /** Brings a claim to a quorum, for as long as it is wanted. */
   readonly report: (claim: Claim, isWanted?: () => boolean) => void
   readonly config: Config
+  /** If not, a closed connection counts only as silence. */
+  readonly showsExits: boolean
   readonly isConnected: (name: string) => boolean
   readonly isLeaving: () => boolean
   readonly onRecords: (records: unknown) => void
@@ -111,8 +113,8 @@ export class Trustee {
   }
 
   #freedByExit(process: string): readonly Claim[] {
-    const { config, host } = this.#parts
-    return meansExit(config)
+    const { host, showsExits } = this.#parts
+    return showsExits
       ? this.#runs.filter((claim) => claim.process === process, host.clock.now())
       : []
   }
@@ -122,9 +124,4 @@ export class Trustee {
 export function candidatesOf({ roster }: TableHost, process: string): Map<string, Address> {
   const views = roster.nearest(process, CANDIDATES_MAX).flatMap((name) => roster.view(name) ?? [])
   return new Map(views.map(({ name, address }) => [name, address]))
-}
-
-/** Without crash detection, or behind the proxies of `tcpOnly`, a closed connection counts only as silence. */
-function meansExit({ fastCrashDetection, tcpOnly }: Config): boolean {
-  return fastCrashDetection && !tcpOnly
 }
