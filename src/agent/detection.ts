@@ -10,7 +10,6 @@ export interface DetectionOptions {
   readonly members: number
   readonly probeIntervalMs: number
   readonly suspicionMult: number
-  readonly suspicionMaxTimeoutMult: number
 }
 
 export interface DetectionTimes {
@@ -63,7 +62,6 @@ export function detectionOf(
     members,
     probeIntervalMs,
     suspicionMult: number('suspicionMult'),
-    suspicionMaxTimeoutMult: number('suspicionMaxTimeoutMult'),
   })
   return { killedMs, ...times }
 }

@@ -3,7 +3,7 @@
 
 import ipaddr from 'ipaddr.js'
 import { PORT_MAX } from '../core/base/limits.ts'
-import { Address, isMappedIpv4 } from '../core/index.ts'
+import { isMappedIpv4 } from '../core/index.ts'
 import { parseIp } from '../host/base/ip-text.ts'
 
 export { parseIp, parseNetwork } from '../host/base/ip-text.ts'
@@ -17,14 +17,6 @@ export interface Endpoint {
 
 const HOST = /^(?=.{1,253}$)[A-Za-z0-9_](?:[A-Za-z0-9_.-]*[A-Za-z0-9_.])?$/
 const BRACKETED = /^\[([^[\]]+)\](?::(\d{1,5}))?$/
-
-/** Parses an IP address with its port; undefined if either is missing or wrong. */
-export function parseAddress(text: string): Address | undefined {
-  const endpoint = parseEndpoint(text)
-  const ip = endpoint && parseIp(endpoint.host)
-  if (ip === undefined || endpoint?.port === undefined) return undefined
-  return new Address(ip, endpoint.port)
-}
 
 /** Parses `host`, `host:port`, `[v6]:port`, `[v6]` or a bare IPv6 address; undefined if invalid. */
 export function parseEndpoint(text: string): Endpoint | undefined {

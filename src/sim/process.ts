@@ -84,10 +84,6 @@ export class Process implements Receiver {
     return this.#isRunning
   }
 
-  get isPaused(): boolean {
-    return this.#paused.isShut
-  }
-
   /** The present time on this process's monotonic clock. */
   get nowMs(): Millis {
     return this.#clock.at(this.#network.agenda.nowMs)

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest'
 import { detectionTimes } from '../../src/agent/detection.ts'
 
-const lan = { probeIntervalMs: 1000, suspicionMult: 4, suspicionMaxTimeoutMult: 6 }
+const lan = { probeIntervalMs: 1000, suspicionMult: 4 }
 
 test('five members with LAN defaults detect a crash in about 7 seconds, at most 14', () => {
   const { usualMs, worstMs } = detectionTimes({ members: 5, ...lan })

@@ -1,13 +1,8 @@
 // Tests valid and invalid addresses as text.
 
 import { describe, expect, test } from 'vitest'
-import {
-  ipKind,
-  parseAddress,
-  parseEndpoint,
-  parseIp,
-  parseNetwork,
-} from '../../src/node/address-text.ts'
+import { ipKind, parseEndpoint, parseIp, parseNetwork } from '../../src/node/address-text.ts'
+import { parseAddress } from './parse-address.ts'
 
 describe('an endpoint', () => {
   test.each([

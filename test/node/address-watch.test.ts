@@ -2,10 +2,10 @@
 
 import { expect, test } from 'vitest'
 import { type Address, ipv4 } from '../../src/core/index.ts'
-import { parseAddress } from '../../src/node/address-text.ts'
 import { type AddressWatchParts, findAddress } from '../../src/node/address-watch.ts'
 import { ManualClock } from '../../src/testing/manual-clock.ts'
 import { loggerInto } from '../host/fake-node.ts'
+import { parseAddress } from './parse-address.ts'
 
 /** A machine whose interfaces a test changes: `eth0 10.0.0.1`. */
 async function machineWith(rows: readonly string[], differs: Partial<AddressWatchParts> = {}) {

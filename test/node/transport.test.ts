@@ -7,9 +7,9 @@ import net from 'node:net'
 import { afterEach, describe, expect, test, vi } from 'vitest'
 import { Address, HearsayError, ipv4 } from '../../src/core/index.ts'
 import { realClock, type Transport, type TransportInput } from '../../src/host/index.ts'
-import { parseAddress } from '../../src/node/address-text.ts'
 import { bindNodeTransport } from '../../src/node/transport.ts'
 import { transportContract } from '../host/transport-contract.ts'
+import { parseAddress } from './parse-address.ts'
 
 const { now } = realClock()
 const open: (() => unknown)[] = []

@@ -5,10 +5,6 @@ import { CommandError, exits } from '../contract.ts'
 export class Mistakes {
   readonly #found: CommandError[] = []
 
-  get isEmpty(): boolean {
-    return this.#found.length === 0
-  }
-
   /** Adds a usage error; `next` is the next step for the user. */
   add(message: string, next?: string): void {
     this.#found.push(new CommandError(exits.usage, message, next))

@@ -74,7 +74,6 @@ export class BodyReader {
   #payloadLength = 0
   #join = false
   readonly #nodes: NodeState[] = []
-  #skippedNodes = 0
 
   constructor(nodesMax: number) {
     this.#nodesMax = Math.min(nodesMax, PUSH_PULL_NODES_HARD_MAX)
@@ -88,11 +87,6 @@ export class BodyReader {
   /** About the memory of everything decoded so far. */
   get heldBytes(): number {
     return this.#decodedBytes + this.#nodes.length * NODE_OBJECT_BYTES
-  }
-
-  /** Members left out because their name is not UTF-8. */
-  get skippedNodes(): number {
-    return this.#skippedNodes
   }
 
   /**
@@ -185,8 +179,7 @@ export class BodyReader {
     }
     const outcome = this.#shortfall(input, from)
     if (outcome !== undefined) return outcome
-    if (isUnnameable) this.#skippedNodes++
-    else this.#keep(node, reader.at - from)
+    if (!isUnnameable) this.#keep(node, reader.at - from)
     this.#consume(input, reader.at)
     return undefined
   }

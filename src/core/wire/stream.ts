@@ -97,11 +97,6 @@ export class StreamReader {
     return this.#bytes.buffer.byteLength + this.#compressedBytes + inflating + this.#body.heldBytes
   }
 
-  /** Members of a push/pull left out because their name is not UTF-8. */
-  get skippedNodes(): number {
-    return this.#body.skippedNodes
-  }
-
   /** Adds received bytes, which are copied. Ignored after a complete message or a failure. */
   push(bytes: Uint8Array): void {
     if (this.#phase === 'over' || this.#isWhole) return

@@ -93,7 +93,7 @@ export class Messenger implements NodeMessages, LinkUser, Part {
     const started = parts.waitUntilReady ? parts.gate.opened : undefined
     this.early = new EarlyMessages(parts.clock, started)
     this.writes = new EarlierWrites(parts)
-    this.sender = new Sender({ ...parts, warnings, deliver: this.deliver })
+    this.sender = new Sender({ ...parts, deliver: this.deliver })
     const sender = this.sender
     const listeners = new Listeners(parts)
     const activity = new Activity(parts, () => this.#topicChannels.names())

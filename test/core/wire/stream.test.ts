@@ -179,7 +179,6 @@ describe('push/pull', () => {
     if (message.kind !== 'pushPull') throw new Error(message.kind)
     expect(message.nodes.map(({ name }) => name)).toEqual(['first', 'last'])
     expect(hexOf(message.userState)).toBe('aa')
-    expect(reader.skippedNodes).toBe(1)
   })
 
   it('members of real clusters pass the semantic check', () => {

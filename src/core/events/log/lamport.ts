@@ -4,12 +4,8 @@
 const WRAP = 1n << 64n
 
 export class LamportClock {
-  #time: bigint
-
   /** Serf's clocks start at 1. */
-  constructor(start = 1n) {
-    this.#time = start
-  }
+  #time = 1n
 
   get time(): bigint {
     return this.#time

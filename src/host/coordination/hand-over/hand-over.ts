@@ -44,7 +44,6 @@ export interface TableHandOver
 }
 
 export class HandOver {
-  readonly name: string
   readonly keepers: Keepers
   readonly membership: Membership
   readonly rebalancer: Rebalancer
@@ -63,7 +62,6 @@ export class HandOver {
   isStandby: boolean
 
   constructor(host: TableHost, table: Table<Placed>) {
-    this.name = table.name
     this.#host = host
     this.#table = table
     this.isStandby = table.hasStandbys === true

@@ -16,7 +16,6 @@ import type { Session } from '../../network/links/session.ts'
 import type { Verdict } from '../../network/links/verdict.ts'
 import { Backlogs, type Outbound } from './backlogs.ts'
 import { callBytes } from './delivery.ts'
-import type { MessageWarnings } from './warnings.ts'
 
 export type ReturnPath = Pick<Session, 'send'>
 
@@ -25,7 +24,6 @@ export interface SenderParts {
   readonly clock: Clock
   readonly limits: MessageLimits
   readonly links: Links
-  readonly warnings: MessageWarnings
   readonly members: () => readonly MemberView[]
   /** Passes a message of this node to its own listeners. */
   readonly deliver: (message: Uint8Array, from: string) => Verdict

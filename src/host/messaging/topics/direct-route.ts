@@ -22,7 +22,6 @@ import type { Detour } from './detour.ts'
 import type { Peer } from './peer.ts'
 import type { Peers } from './peers.ts'
 import type { Publication } from './publish-log.ts'
-import type { MemberRoles } from './roles.ts'
 import { filterOfTopics, hintsAt } from './topic-hints.ts'
 import type { Witnesses } from './witnesses.ts'
 
@@ -44,7 +43,6 @@ export interface DirectRouteParts {
   readonly large: LargeMessages
   readonly memberView: (name: string) => MemberView | undefined
   readonly peers: Peers
-  readonly roles: MemberRoles
   readonly sender: Sender
   readonly warnings: MessageWarnings
   readonly witnesses: Witnesses

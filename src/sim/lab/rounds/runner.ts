@@ -11,11 +11,6 @@ import { RunLog, type RunResult } from './run-log.ts'
 import { type Plan, planOf, type SpreadScenario } from './scenario.ts'
 import { World } from './world.ts'
 
-/** Executes one run of `scenario`; throws `HEARSAY_CONFIG` if the scenario is invalid. */
-export function runScenario(scenario: SpreadScenario, seed: number): RunResult {
-  return new Runner(scenario).run(seed)
-}
-
 /** Executes any number of runs of one scenario in the same memory. */
 export class Runner {
   readonly plan: Plan

@@ -49,7 +49,7 @@ export interface RoundCounts {
 export interface SampleOptions {
   /** Number of runs, 1 or more. */
   readonly runs: number
-  /** Any finite number; run i is `runScenario(scenario, seedOfRun(seed, i))`. */
+  /** Any finite number; run i has the seed `seedOfRun(seed, i)`. */
   readonly seed: number
   /** Number of the first run, for the share of one worker; 0 by default. */
   readonly first?: number
@@ -68,13 +68,6 @@ export function sampleMany(scenario: SpreadScenario, options: SampleOptions): Sa
     sampler.add(runner.run(seedOfRun(seed, run)))
     onProgress?.(run - first + 1)
   }
-  return sampler.sample()
-}
-
-/** Merges samples of one scenario; exact in any order. */
-export function mergeSamples(samples: Iterable<Sample>): Sample {
-  const sampler = new Sampler()
-  for (const sample of samples) sampler.merge(sample)
   return sampler.sample()
 }
 

@@ -4,17 +4,16 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import {
-  mergeSamples,
   type ProtocolName,
   planOf,
   protocols,
   Runner,
   type RunResult,
-  runScenario,
   type SpreadScenario,
   sampleMany,
   spreadOptions,
 } from '../../../../src/sim/index.ts'
+import { mergeSamples, runScenario } from './shortcuts.ts'
 
 const names = Object.keys(protocols).filter((name): name is ProtocolName =>
   Object.hasOwn(protocols, name),

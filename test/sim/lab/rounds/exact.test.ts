@@ -8,12 +8,12 @@ import {
   exactSpread,
   hasExactSpread,
   meanHeardAt,
-  runScenario,
   type SpreadScenario,
   sampleMany,
   summarise,
 } from '../../../../src/sim/index.ts'
 import { exactReach, hasExactReach } from '../../../../verify/oracles/exact-reach.ts'
+import { runScenario } from './shortcuts.ts'
 
 const push3: SpreadScenario = { protocol: 'push', nodes: 3, fanout: 1 }
 

@@ -7,9 +7,9 @@ import {
   type ProtocolName,
   protocols,
   type RunResult,
-  runScenario,
   type SpreadScenario,
 } from '../../../../src/sim/index.ts'
+import { runScenario } from './shortcuts.ts'
 
 const names = Object.keys(protocols).filter((name): name is ProtocolName =>
   Object.hasOwn(protocols, name),

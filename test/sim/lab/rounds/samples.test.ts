@@ -4,16 +4,15 @@
 import { describe, expect, test } from 'vitest'
 import { Random } from '../../../../src/core/index.ts'
 import {
-  mergeSamples,
   type ProtocolName,
   Runner,
-  runScenario,
   type SpreadScenario,
   sampleMany,
   seedOfRun,
   summarise,
 } from '../../../../src/sim/index.ts'
 import { Draws } from '../../../../src/sim/lab/rounds/draws.ts'
+import { mergeSamples, runScenario } from './shortcuts.ts'
 
 const scenario: SpreadScenario = { protocol: 'push', nodes: 200, fanout: 2, loss: 0.1 }
 
