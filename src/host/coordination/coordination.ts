@@ -306,8 +306,7 @@ function makeShards(
 function makeLeases(host: TableHost, parts: CoordinationParts): Leases {
   const showsExits = parts.config.fastCrashDetection && !parts.config.tcpOnly
   const attendance = new Attendance(host, showsExits)
-  const hasExited = (name: string, run: string) => attendance.hasExited(name, run)
-  const latestMs = (name: string, run: string) => attendance.latestMs(name, run)
+  const { hasExited, latestMs } = attendance
   const claims = new Claims({ budget: tableBudget(parts.limits), hasExited, latestMs })
   const [runs, tokens] = [new Runs(host.processId), new Tokens(host.clock)]
   const { writes } = parts.messenger

@@ -194,7 +194,7 @@ export class Locks implements LockReads {
       }
       dequeue()
       const lease = await leases.awaitLease(call, wait)
-      wait.noteDelay(heldBy(leases.host.selfName))
+      if (queue.calls.size > 1) wait.noteDelay(heldBy(leases.host.selfName))
       if (!leases.held.isTooLate(call)) return lease
       lease.release()
       throw tooLate()

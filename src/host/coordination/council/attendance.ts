@@ -184,9 +184,8 @@ export class Attendance {
   }
 
   /** Whether the runs of a process are over. `process` may also be the id of one of them. */
-  hasExited(name: string, process: string): boolean {
-    return this.#endOf(name, process) === 'exited'
-  }
+  readonly hasExited = (name: string, process: string): boolean =>
+    this.#endOf(name, process) === 'exited'
 
   #endOf(name: string, process: string): End | undefined {
     if (this.#endByRun.size === 0) return undefined
@@ -202,7 +201,7 @@ export class Attendance {
    * The latest end of the leases of a process. No check proves the exit of a worker, or one behind a proxy. But a blocked
    * process keeps its connections. So one that closed them and then failed gets a default lease, in which it aborts if it runs.
    */
-  latestMs(name: string, process: string): Millis {
+  readonly latestMs = (name: string, process: string): Millis => {
     const latestMs =
       this.#latestMsByRun.size === 0 ? undefined : this.#latestMsByRun.get(keyOf(name, process))
     return latestMs ?? Number.POSITIVE_INFINITY

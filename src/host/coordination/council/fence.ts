@@ -91,9 +91,7 @@ export class Fence {
   /** Only listed members take over. So a seat need not stop while all of these are on its side. */
   #judge({ targetByAddress }: Listed, own: Seat): void {
     const { attendance, host, listing } = this.#parts
-    const members = new Set(
-      [...host.roster.names].map((name) => String(host.roster.view(name)?.address)),
-    )
+    const members = new Set([...host.roster.names].map((name) => host.roster.addressOf(name)))
     const isStranger = (address: string) =>
       !members.has(address) && !attendance.hasEndedAt(address, Number.NEGATIVE_INFINITY)
     const hasStrangers = [...targetByAddress.keys()].some(isStranger)

@@ -179,7 +179,7 @@ function nextSeats(
   const seatOf = (name: string, process: string) => ({
     name,
     process,
-    address: String(host.roster.view(name)?.address),
+    address: host.roster.addressOf(name),
   })
   const stays = (seat: Seat) =>
     polled.has(seat.name)

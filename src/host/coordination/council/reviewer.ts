@@ -241,8 +241,7 @@ export class Reviewer {
 
   #wantsOtherSeats(): boolean {
     const seats = this.#term?.seats ?? []
-    const hasMoved = ({ name, address }: Seat) =>
-      String(this.#host.roster.view(name)?.address) !== address
+    const hasMoved = ({ name, address }: Seat) => this.#host.roster.addressOf(name) !== address
     if (seats.some(hasMoved) || this.#host.clock.now() >= this.#lookUpMs) return true
     return wantedSeats(this.#parts).some((name, at) => name !== seats[at]?.name)
   }

@@ -206,8 +206,9 @@ class RollCall {
   }
 
   #hasGone(missing: Seat | Absentee, answers: Answers): boolean {
+    const { roster } = this.#parts.host
     const { address } = missing
-    const isReplaced = [...answers.keys()].some((name) => this.#addressOf(name) === address)
+    const isReplaced = [...answers.keys()].some((name) => roster.addressOf(name) === address)
     return isReplaced || this.#refused.has(address) || this.#isDelisted(missing)
   }
 
@@ -257,13 +258,9 @@ class RollCall {
     if (clock.now() >= roster.metMs + SETTLE_MS) return false
     const listed = this.#listed?.targetByAddress
     return (
-      ![...roster.names].some((name) => listed?.has(this.#addressOf(name))) &&
+      ![...roster.names].some((name) => listed?.has(roster.addressOf(name))) &&
       (listed?.size ?? 0) > 0
     )
-  }
-
-  #addressOf(name: string): string {
-    return String(this.#parts.host.roster.view(name)?.address)
   }
 
   /** The addresses of the living members, also of other programs. */

@@ -72,7 +72,7 @@ export class Roster {
   }
 
   get ownAddress(): string {
-    this.#ownAddress ??= String(this.view(this.#parts.selfName)?.address)
+    this.#ownAddress ??= this.addressOf(this.#parts.selfName)
     return this.#ownAddress
   }
 
@@ -96,6 +96,10 @@ export class Roster {
 
   view(name: string): MemberView | undefined {
     return this.#parts.machine.memberView(name)
+  }
+
+  addressOf(name: string): string {
+    return String(this.view(name)?.address)
   }
 
   /** False for a member that has connected before its join is known here. */

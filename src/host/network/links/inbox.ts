@@ -12,25 +12,14 @@
 
 import { BATCH_CALLS, PacedQueue } from '../../base/async/paced-queue.ts'
 import { noteReading } from '../../base/async/slice.ts'
-import type { Clock } from '../../base/clock.ts'
 import type { Connection } from './connection.ts'
+import type { Burst, LinkParts } from './link-parts.ts'
 import type { Outgoing } from './outgoing.ts'
 import type { Session } from './session.ts'
 import { refusalOf, type Verdict } from './verdict.ts'
 
-/** Several messages in one. Each call of `deliverNext` delivers one of them. */
-export interface Burst {
-  readonly count: number
-  deliverNext(): void
-}
-
-export interface InboxParts {
-  readonly clock: Clock
-  readonly deliver: (message: Uint8Array) => Verdict
-  readonly burstIn: (message: Uint8Array) => Burst | undefined
-  readonly isUrgent: (message: Uint8Array) => boolean
-  readonly waitBefore: (message: Uint8Array) => Promise<unknown> | undefined
-  readonly waitAfter: (message: Uint8Array) => Promise<unknown> | undefined
+export interface InboxParts extends Pick<LinkParts, 'clock' | 'deliver' | 'user'> {
+  readonly from: string
   readonly onRefusal: (refusal: number) => void
   /** Called after each iteration that has delivered waiting messages. */
   readonly onIterationEnd: () => void
@@ -75,17 +64,18 @@ export class Inbox {
   /** Reads what a connection has just received. False if its stream must end. */
   read(connection: Connection, queue: Outgoing, session: Session): boolean {
     if (this.#waiting.size > WAITING_MAX || this.#waitingBytes > WAITING_BYTES_MAX) return false
+    const { from, user } = this.#parts
     let count = 0
     const hasTime = () => this.#parts.clock.now() - connection.heardMs < DIRECT_MS
     const startMs = this.#parts.clock.now()
     const isSound = connection.read(queue, (message) => {
-      const wait = this.#parts.waitBefore(message)
+      const wait = user.waitBefore(message)
       if (wait !== undefined) this.#pauseFor(Promise.all([this.#pause, wait]))
-      const burst = this.#parts.burstIn(message)
+      const burst = user.burstIn(message, from)
       if (burst !== undefined) this.#addBurst(burst, connection.lastNumber, session)
       const isDirect = this.isEmpty && (++count === 1 || (count <= BATCH_CALLS && hasTime()))
       if (isDirect) return this.#take(message, connection, session)
-      if (isPing(message) || this.#parts.isUrgent(message))
+      if (isPing(message) || user.isUrgent(message, from))
         this.#takeEarly(message, connection, session)
       this.#waitingBytes += message.length
       this.#waiting.add(() => {
@@ -106,7 +96,7 @@ export class Inbox {
   }
 
   #deliver(message: Uint8Array): Verdict {
-    return isPing(message) || this.#parts.deliver(message)
+    return isPing(message) || this.#parts.deliver(message, this.#parts.from)
   }
 
   #takeEarly(message: Uint8Array, connection: Connection, session: Session): void {
@@ -125,7 +115,7 @@ export class Inbox {
     const early = session.takenEarly.size > 0 ? session.takenEarly.get(number) : undefined
     if (early !== undefined) session.takenEarly.delete(number)
     const verdict = early ?? this.#deliver(message)
-    const wait = this.#parts.waitAfter(message)
+    const wait = this.#parts.user.waitAfter(message, this.#parts.from)
     if (wait !== undefined) this.#pauseFor(wait)
     if (verdict === true) return
     const refusal = refusalOf(number, verdict)

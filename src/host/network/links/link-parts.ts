@@ -4,7 +4,6 @@ import type { Address, Millis, StreamId } from '../../../core/index.ts'
 import type { WireSettings } from '../../../core/wire/index.ts'
 import type { Clock } from '../../base/clock.ts'
 import type { Transport } from '../../base/transport.ts'
-import type { Burst } from './inbox.ts'
 import type { MessageLimits } from './limits.ts'
 import type { Parcel } from './parcel.ts'
 import type { Paths } from './paths.ts'
@@ -12,6 +11,12 @@ import type { SessionEnd } from './session.ts'
 import type { SharedFrames } from './shared-frames.ts'
 import type { Verdict } from './verdict.ts'
 import type { Watch } from './watch.ts'
+
+/** Several messages in one. Each call of `deliverNext` delivers one of them. */
+export interface Burst {
+  readonly count: number
+  deliverNext(): void
+}
 
 /** The part of a node that uses its links. */
 export interface LinkUser {
@@ -37,7 +42,8 @@ export interface LinkUser {
 }
 
 /** What the links of a node share. */
-export interface LinkParts extends Omit<LinkUser, 'pathChanged' | 'waitedFor'> {
+export interface LinkParts extends Pick<LinkUser, 'deliver' | 'sessionEnded'> {
+  readonly user: Omit<LinkUser, 'deliver' | 'sessionEnded'>
   readonly selfName: string
   readonly clock: Clock
   readonly transport: Transport

@@ -77,11 +77,9 @@ export class Link {
     })
     this.#inbox = new Inbox({
       clock,
-      deliver: (message) => parts.deliver(message, name),
-      isUrgent: (message) => parts.isUrgent(message, name),
-      burstIn: (message) => parts.burstIn(message, name),
-      waitBefore: (message) => parts.waitBefore(message),
-      waitAfter: (message) => parts.waitAfter(message, name),
+      from: name,
+      user: parts.user,
+      deliver: parts.deliver,
       onRefusal: (refusal) => void this.#refusalsToTell.push(refusal),
       onIterationEnd: () => this.#confirmDelivered(),
     })
@@ -126,7 +124,7 @@ export class Link {
 
   #queueMarks(): void {
     const { session } = this
-    const marks = this.#parts.markMessage()
+    const marks = this.#parts.user.markMessage()
     if (marks === undefined || marks === session.marks || session.marks === 'refused') return
     session.marks = marks
     const reject = (error: unknown) => {
@@ -379,7 +377,7 @@ export class Link {
 
   /** Only a message reveals that the member has restarted, or has given the session up. */
   #pingIfDue(nowMs: Millis): void {
-    const afterMs = silenceMs(this.#parts.paths, this.#parts.pingAfterMs(this.name))
+    const afterMs = silenceMs(this.#parts.paths, this.#parts.user.pingAfterMs(this.name))
     if (afterMs === NEVER) return
     const atMs =
       this.#state.connection === undefined ? nowMs : this.#state.connection.heardMs + afterMs

@@ -125,12 +125,7 @@ export class Links {
       takeSessionId: () => ++this.#lastSession,
       remembersMs: () => Math.floor(clock.now() - this.#forgotMs),
       remove: (name) => void this.#linkByName.delete(name),
-      isUrgent: (message, from) => user.isUrgent(message, from),
-      markMessage: () => user.markMessage(),
-      burstIn: (message, from) => user.burstIn(message, from),
-      waitBefore: (message) => user.waitBefore(message),
-      waitAfter: (message, from) => user.waitAfter(message, from),
-      pingAfterMs: (name) => user.pingAfterMs(name),
+      user,
       sessionEnded: (end) => {
         this.#forgotMs = clock.now()
         user.sessionEnded(end)

@@ -19,55 +19,47 @@ export interface ClaimRecordsParts {
 }
 
 export class ClaimRecords implements Records {
-  readonly #host: TableHost
-  readonly #claims: Claims
-  readonly #runs: Runs
-  readonly #traces: Traces
-  readonly #unreported: UnreportedRuns
+  readonly #parts: ClaimRecordsParts
 
-  constructor({ host, claims, runs, traces, unreported }: ClaimRecordsParts) {
-    this.#traces = traces
-    this.#unreported = unreported
-    this.#host = host
-    this.#claims = claims
-    this.#runs = runs
+  constructor(parts: ClaimRecordsParts) {
+    this.#parts = parts
   }
 
   /** A claim that has ended is not copied, so its loss must be noted before. */
   get version(): number {
-    this.#unreported.checkAll()
-    return this.#claims.version
+    this.#parts.unreported.checkAll()
+    return this.#parts.claims.version
   }
 
   page(since: number): Page {
-    const nowMs = this.#host.clock.now()
-    const { claims } = this.#claims.changes(since, PAGE_ROWS_MAX, nowMs)
-    const changed = [...claims, ...this.#traces.changes(since)]
+    const nowMs = this.#parts.host.clock.now()
+    const { claims } = this.#parts.claims.changes(since, PAGE_ROWS_MAX, nowMs)
+    const changed = [...claims, ...this.#parts.traces.changes(since)]
       .sort((one, other) => one.version - other.version)
       .slice(0, PAGE_ROWS_MAX)
     const rows = changed.map((row) =>
       'trace' in row ? { bucket: row.bucket, trace: row.trace } : writeClaim(row, nowMs),
     )
-    return { rows, version: changed[PAGE_ROWS_MAX - 1]?.version ?? this.#claims.version }
+    return { rows, version: changed[PAGE_ROWS_MAX - 1]?.version ?? this.#parts.claims.version }
   }
 
   merge(rows: readonly unknown[]): void {
-    const nowMs = this.#host.clock.now()
+    const nowMs = this.#parts.host.clock.now()
     for (const row of rows) {
       const { bucket, trace } = fieldsOf(row)
       if (trace === undefined) this.#keep(readClaim(row, nowMs), nowMs)
-      else this.#traces.keep(readBucket(bucket), readTrace(trace))
+      else this.#parts.traces.keep(readBucket(bucket), readTrace(trace))
     }
   }
 
   #keep(claim: Claim, nowMs: number): boolean {
-    this.#unreported.follow(claim)
-    return this.#claims.keep(claim, nowMs)
+    this.#parts.unreported.follow(claim)
+    return this.#parts.claims.keep(claim, nowMs)
   }
 
   keepOwnRuns(): void {
-    const { clock, selfName } = this.#host
-    for (const { claim, recipients } of this.#runs.open)
+    const { clock, selfName } = this.#parts.host
+    for (const { claim, recipients } of this.#parts.runs.open)
       if (claim !== undefined && this.#keep(claim, clock.now())) recipients.add(selfName)
   }
 }

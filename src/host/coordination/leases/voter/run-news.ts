@@ -105,8 +105,7 @@ export class RunNews {
     if (runs.isOwn(claim.run)) return runs.follow(claim.run, asker, clock.now()) ?? 'over'
     const kept = claims.get(claim.key, clock.now())
     if (kept?.run === claim.run && (isFinished(kept) || kept.address === DEPARTED)) return kept
-    const isReplaced =
-      claim.holder === selfName && claim.address === String(roster.view(selfName)?.address)
+    const isReplaced = claim.holder === selfName && claim.address === roster.addressOf(selfName)
     return isReplaced || claims.isOver(claim, clock.now()) ? 'over' : undefined
   }
 }
