@@ -82,9 +82,10 @@ export class UnroutedRequests {
 
 const sizeOf = ({ content }: OpenRequest): number => (content ? bytesOf(content) : 0)
 
-function noHandler({ name, target, lastError: cause }: OpenRequest): HearsayError {
+/** `namedError` adds the name, in a copy whose stack shows the caller. */
+function noHandler({ target, lastError: cause }: OpenRequest): HearsayError {
   const tags = typeof target === 'string' ? undefined : target.tags
   const among = tags === undefined ? '' : ` with the tags ${JSON.stringify(tags)}`
-  const text = `request ${name}: no reachable member${among} has a handler for it; call onRequest on one, or check members()`
+  const text = `request: no reachable member${among} has a handler for it; call onRequest on one, or check members()`
   return new HearsayError('HEARSAY_NOT_TAKEN', text, { reason: 'no-listener', cause })
 }

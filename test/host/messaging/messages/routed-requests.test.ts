@@ -152,3 +152,17 @@ test('a filter of 40 names claims none of 10,000 others, and its bits never chan
   )
   expect(filterOf(['bid'])).toMatchInlineSnapshot(`"3B_HO@??G"`)
 })
+
+test.each([{}, { key: 'k' }])(
+  'the error for a missing handler of %j shows its caller',
+  async (to) => {
+    await using cluster = await start(2, [])
+    async function placeBid() {
+      await cluster.caller.request(to, 'bid')
+    }
+    await expect(cluster.complete(placeBid())).rejects.toMatchObject({
+      message: expect.stringMatching(/^request bid: no reachable member has a handler/),
+      stack: expect.stringContaining('placeBid'),
+    })
+  },
+)
