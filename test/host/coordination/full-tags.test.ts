@@ -22,6 +22,9 @@ test('no key is granted until a newcomer with full tags has shown its release, h
   node.on('member-join', () => cluster.freeze('n4', 12_000))
   cluster.start('n4', { tags })
   await cluster.until(() => node.members().length === 4)
-  await expect(lock()).rejects.toMatchObject({ reason: 'silent' })
+  await expect(lock()).rejects.toMatchObject({
+    reason: 'silent',
+    message: expect.stringContaining('n4 has not answered'),
+  })
   expect(await lock()).toBe(1)
 })

@@ -18,7 +18,7 @@ import {
   type Question,
   readQuestion,
 } from './messages.ts'
-import { obstacleText } from './obstacle-text.ts'
+import { obstacleText, uncheckedText } from './obstacle-text.ts'
 import { ReleaseCheck } from './release-check.ts'
 import { type ReviewParts, registrarsOf } from './review.ts'
 import { Reviewer } from './reviewer.ts'
@@ -130,6 +130,10 @@ export class Council {
     return attendance.outdated.size > 0 || (attendance.lostOutdated.size > 0 && !allowsSplit)
   }
 
+  get #checksReleases(): boolean {
+    return this.isSeat || this.#host.roster.isFew
+  }
+
   /** Whether the obstacle is likely to last for longer than a vote. */
   get isStalled(): boolean {
     const kind = this.obstacle?.kind
@@ -143,7 +147,9 @@ export class Council {
 
   /** Why calls find no quorum, with the next step; undefined if that is unknown. */
   get problem(): string | undefined {
-    return this.cause && obstacleText(this.cause)
+    const { unchecked } = this.#parts.attendance
+    if (this.cause !== undefined) return obstacleText(this.cause)
+    return this.#checksReleases && unchecked.size > 0 ? uncheckedText([...unchecked]) : undefined
   }
 
   get cause(): Obstacle | undefined {
@@ -228,7 +234,7 @@ export class Council {
     if (isSeat) this.#ranking = undefined
     if (isSeat && this.term) attendance.checkQuorum(this.term, false)
     if (isSeat || this.obstacle !== undefined) envoy.failures = 0
-    if (this.isSeat || this.#host.roster.isFew) this.#releaseCheck.run()
+    if (this.#checksReleases) this.#releaseCheck.run()
     this.#followOutdated()
     if (change === 'failed' && isSeat) this.#fence.check()
     this.#reviewer.memberChanged()

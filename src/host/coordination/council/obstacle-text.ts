@@ -30,6 +30,11 @@ export function obstacleText(obstacle: Obstacle): string {
   }
 }
 
+/** For the members that release-check.ts still asks. */
+export function uncheckedText(names: readonly string[]): string {
+  return `${shown(names)} has not answered, and its tags are too full to show its release; check its load and its TCP port, or shorten its tags`
+}
+
 /** A loopback seed lists a whole range of ports. Most are unused, so one without a known member is not shown as a member. */
 function absenceText(absence: Extract<Obstacle, { kind: 'absent' }>): string {
   const isPort = (text: string) =>

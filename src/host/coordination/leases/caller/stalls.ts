@@ -32,10 +32,10 @@ interface StallRow {
 
 export class Stalls {
   readonly #host: TableHost
-  readonly #council: Pick<Council, 'cause'>
+  readonly #council: Pick<Council, 'problem'>
   readonly #rows = new ExpiringRows<StallRow>(NAMES_MAX)
 
-  constructor(host: TableHost, council: Pick<Council, 'cause'>) {
+  constructor(host: TableHost, council: Pick<Council, 'problem'>) {
     this.#council = council
     this.#host = host
   }
@@ -52,7 +52,7 @@ export class Stalls {
     const lasts = ({ living, size, stall }: StallRow) =>
       roster.size >= size && (roster.names.size <= living || roster.names.size < stall.needed)
     const rows = this.#rows.keys(nowMs).flatMap((name) => this.#rows.get(name, nowMs) ?? [])
-    const hasCause = this.#council.cause !== undefined
+    const hasCause = this.#council.problem !== undefined
     return rows.filter((row) => lasts(row) && (hasCause || !row.hadCause)).map(({ stall }) => stall)
   }
 
