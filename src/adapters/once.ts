@@ -189,7 +189,7 @@ function refuseIntervals(registry: CronRegistry): void {
 /**
  * The last run, success and failure of a job of `runOnce` or `runCronJobsOnce`, on whichever member. Any member can ask,
  * also one that does not schedule the job. Undefined for an unknown name. Rejects if none of the three members that
- * keep the history answers. `timeoutMs` is 10 seconds by default.
+ * keep the history answers, or if this member is cut off and finds no run. `timeoutMs` is 10 seconds by default.
  * @example
  * import { jobHistory } from 'hearsay/once'
  *

@@ -145,6 +145,11 @@ export class Council {
     return this.#cutOff.check(this.term)
   }
 
+  /** Whether most seats are silent. That shows seconds before an obstacle does, and needs no dial. */
+  get mayBeCutOff(): boolean {
+    return this.#cutOff.isPossible(this.term)
+  }
+
   /** Why calls find no quorum, with the next step; undefined if that is unknown. */
   get problem(): string | undefined {
     const { unchecked } = this.#parts.attendance

@@ -19,11 +19,16 @@ export class CutOff {
     this.#attendance = attendance
   }
 
+  /** Whether the silent seats could decide without this node. They may only be blocked. */
+  isPossible(term: Term | undefined): boolean {
+    // Among many members, most have no term or an old one.
+    return term !== undefined && this.#host.roster.isFew && isQuorum(term, this.#isSilent)
+  }
+
   /** Whether the seats that this node does not reach could decide without it. Only calls cause dials. */
   check(term: Term | undefined): boolean {
     const { clock, paths, roster } = this.#host
-    // Among many members, most have no term or an old one.
-    if (term === undefined || !roster.isFew || !isQuorum(term, this.#isSilent)) {
+    if (term === undefined || !this.isPossible(term)) {
       this.#unreached.clear()
       return false
     }

@@ -1,5 +1,6 @@
 // Answers `jobHistory`: asks the three owners of a job for their records, and merges those with the own one.
 
+import { HearsayError } from '../../../core/index.ts'
 import type { JobHistory } from '../../api/history-api.ts'
 import type { Waiting } from '../../api/waiting-api.ts'
 import { wait } from '../../base/async/waiting.ts'
@@ -19,6 +20,8 @@ import type { ScheduleTable } from './schedule-table.ts'
 const REQUEST = 'hearsay:schedule-history'
 /** The default time limit of a read, which includes the join. */
 const READ_MS = 10_000
+const CUT_OFF =
+  'most voters are silent, so the runs of this job may be known only behind a partition; check the network, or ask another member'
 
 export class HistoryQuery {
   /** Asks the owners of a job, and rejects if none answers. */
@@ -80,6 +83,9 @@ export class HistoryQuery {
     if (answers.every(({ status }) => status === 'rejected')) await asking[0]
     const records = answers.flatMap((one) => (one.status === 'fulfilled' ? one.value : []))
     const [named] = historiesOf(this.#host, own ? [own, ...records] : records)
+    // The members that answer may only have replaced the owners, and have no copy.
+    if (named?.last === undefined && this.#host.areSeatsSilent())
+      throw new HearsayError('HEARSAY_TIMEOUT', CUT_OFF, { reason: 'silent' })
     if (named === undefined) return undefined
     const { name: _, skipped: __, ...history } = named
     return history

@@ -14,6 +14,8 @@ import { countOf } from './skips.ts'
 export interface HistoryHost extends TableHost {
   /** Whether this node finds no quorum. It cannot tell then what has become of the runs of others. */
   readonly isCutOff: () => boolean
+  /** Whether it may be behind a partition. Unlike `isCutOff`, that does not hold during a start. */
+  readonly areSeatsSilent: () => boolean
 }
 
 export class HistoryReports implements HistoryReads {

@@ -61,7 +61,7 @@ export class OpenRuns implements Part {
     tables: Tables,
     rows: StoredRows,
     calls: Budget,
-    council: Pick<Council, 'cause' | 'obstacle'>,
+    council: Pick<Council, 'cause' | 'mayBeCutOff' | 'obstacle'>,
   ) {
     const { clock, onRequest, selfName } = tables.host
     this.#host = tables.host
@@ -72,8 +72,9 @@ export class OpenRuns implements Part {
     }
     this.table = new ScheduleTable(tables, rows, onLeave)
     this.#isStored = rows.isStored
-    const isCutOff = () => council.obstacle !== undefined
-    this.histories = new Histories({ isCutOff, ...tables.host }, this.table)
+    const areSeatsSilent = () => council.mayBeCutOff
+    const isCutOff = () => council.obstacle !== undefined || areSeatsSilent()
+    this.histories = new Histories({ areSeatsSilent, isCutOff, ...tables.host }, this.table)
     this.#holdParts = {
       clock,
       selfName,

@@ -2,6 +2,7 @@
 
 import { expect, test, vi } from 'vitest'
 import { runOnce, type ScheduledRun, type ScheduleOptions } from '../../../../src/adapters/once.ts'
+import type { Node } from '../../../../src/index.ts'
 import type { SimClusterOptions } from '../../../../src/testing/index.ts'
 import { loggerTo } from '../rig.ts'
 import { historyRig, MINUTE_MS, scheduledRig, tickOf } from './rig.ts'
@@ -192,4 +193,33 @@ test('a member that owns keys begins no job while leave() calls its listeners', 
     node.claim('invoices', { ttlMs: 30_000 }).catch((error) => error.code),
   ]
   expect((await cluster.complete(Promise.all([job, leaving])))[0]).toBe('HEARSAY_LEFT')
+})
+
+test('a member that is cut off shows no run as lost, also in the first seconds', async () => {
+  const { cluster, read, runner, tick } = await scheduledRig({ nodes: 3, seed: 2 })
+  await tick(1, { tookMs: 3000 })
+  const alone = cluster.nodes.findLast((node) => node !== runner()) as Node
+  cluster.partition([alone.name])
+  for (let reads = 0; reads < 50; reads++) {
+    await cluster.run(200)
+    expect((await read(alone))?.last?.result, `read ${reads}`).toBe('started')
+  }
+})
+
+test('a member that is cut off does not say that a job has never run', async () => {
+  const { cluster, read, tick } = await scheduledRig({ nodes: 7, seed: 1, seeds: 'fixed' })
+  await tick(1, {}, cluster.nodes, 5000)
+  for (const node of cluster.nodes) {
+    cluster.partition([node.name])
+    for (let reads = 0; reads < 20; reads++) {
+      await cluster.run(1000)
+      const outcome = await read(node).then(
+        (history) => history?.last?.result,
+        () => 'rejected',
+      )
+      expect(outcome, `${node.name}, read ${reads}`).toMatch(/succeeded|rejected/)
+    }
+    cluster.heal()
+    await cluster.until(() => cluster.viewsAgree())
+  }
 })
