@@ -7,7 +7,6 @@ import {
   meanToFirstProbe,
   type ProbeScenario,
   probeFailure,
-  timeoutsOf,
 } from '#internal/sim'
 import type { Cell, Effort } from './cell.ts'
 import {
@@ -34,6 +33,7 @@ import {
   oneMemberDelayMax,
   undetectedBy,
 } from './swim.ts'
+import { timeoutsOf } from './timeouts.ts'
 
 const RUNS = 4000
 /** Number of draws in the sample of one value at factor 1. */

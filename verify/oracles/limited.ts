@@ -4,8 +4,8 @@
 import {
   type Counts,
   distributionOf,
-  meanHeardAt,
   Runner,
+  type RunResult,
   type SpreadScenario,
   seedOfRun,
 } from '#internal/sim'
@@ -217,4 +217,12 @@ export function estimateOf(values: readonly number[]): { mean: number; sd: numbe
   const mean = values.reduce((sum, value) => sum + value, 0) / count
   const square = values.reduce((sum, value) => sum + (value - mean) ** 2, 0)
   return { mean, sd: Math.sqrt(square / (count - 1)), count }
+}
+
+/** Mean round in which nodes heard, without the source; NaN if none did. */
+export function meanHeardAt({ informedByRound, informed }: RunResult): number {
+  const sum = informedByRound.reduce((total, now, round) => {
+    return total + round * (now - (informedByRound[round - 1] ?? now))
+  }, 0)
+  return sum / (informed - 1)
 }

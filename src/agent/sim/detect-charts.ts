@@ -1,6 +1,7 @@
 // The charts of `hearsay sim detect`: the time until a crash is noticed, by size of the cluster,
 // which needs further trials, and the false alarms about healthy members.
 
+import { defaultOf, suspicionMinMs } from '../../core/index.ts'
 import {
   alarmsChart,
   countText,
@@ -12,7 +13,6 @@ import {
   type Scenario,
   summariseDetector,
   type Trial,
-  timeoutsOf,
 } from '../../sim/index.ts'
 import { durationText } from '../terminal/time.ts'
 import type { DetectAsked } from './detect-flags.ts'
@@ -109,9 +109,11 @@ function curveOf(
 
 /** Computes the expected time from the defaults: wait for a probe, probe, suspicion. */
 function formulaCurve(asked: DetectAsked): DetectionCurve {
+  const mult = Number(defaultOf('suspicionMult', 'lan'))
   const points = sizesOf(asked).map((members) => ({
     members,
-    medianMs: PROBE_MS * (meanToFirstProbe({ members }) + 1) + timeoutsOf(members).suspicionMinMs,
+    medianMs:
+      PROBE_MS * (meanToFirstProbe({ members }) + 1) + suspicionMinMs(mult, members, PROBE_MS),
   }))
   return { label: 'SWIM by formula', colour: 4, look: 'dashed', points }
 }

@@ -82,11 +82,3 @@ function reachedAt(informedByRound: readonly number[], nodes: number): number | 
   const round = informedByRound.findIndex((informed) => informed >= nodes)
   return round < 0 ? undefined : round
 }
-
-/** Mean round in which nodes heard, without the source; NaN if none did. */
-export function meanHeardAt({ informedByRound, informed }: RunResult): number {
-  const sum = informedByRound.reduce((total, now, round) => {
-    return total + round * (now - (informedByRound[round - 1] ?? now))
-  }, 0)
-  return sum / (informed - 1)
-}

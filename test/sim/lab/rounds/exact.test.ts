@@ -7,12 +7,12 @@ import {
   type ExactSpread,
   exactSpread,
   hasExactSpread,
-  meanHeardAt,
   type SpreadScenario,
   sampleMany,
   summarise,
 } from '../../../../src/sim/index.ts'
 import { exactReach, hasExactReach } from '../../../../verify/oracles/exact-reach.ts'
+import { meanHeardAt } from '../../../../verify/oracles/limited.ts'
 import { runScenario } from './shortcuts.ts'
 
 const push3: SpreadScenario = { protocol: 'push', nodes: 3, fanout: 1 }

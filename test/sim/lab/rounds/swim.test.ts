@@ -3,7 +3,7 @@
 
 import { describe, expect, test } from 'vitest'
 import { HearsayError } from '../../../../src/core/index.ts'
-import { Draws, meanToFirstProbe, probeFailure, timeoutsOf } from '../../../../src/sim/index.ts'
+import { Draws, meanToFirstProbe, probeFailure } from '../../../../src/sim/index.ts'
 import { serfLogistic } from '../../../../verify/oracles/serf-page.ts'
 import {
   drawFirstDetection,
@@ -15,6 +15,7 @@ import {
   oneMemberDelayMax,
   undetectedBy,
 } from '../../../../verify/oracles/swim.ts'
+import { timeoutsOf } from '../../../../verify/oracles/timeouts.ts'
 
 const RUNS = 5000
 

@@ -7,7 +7,7 @@ import {
   suspicionLengthMs,
   suspicionMinMs,
   transmitLimit,
-} from '../../../core/index.ts'
+} from '#internal/core'
 
 /** The settings in the formulas; the defaults are memberlist's for a local network. */
 export interface TimeoutSettings {
