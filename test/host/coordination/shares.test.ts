@@ -203,3 +203,24 @@ describe('a hit that is reported later', () => {
     expect((await cluster.hit('new', LIMIT, cluster.movingKey)).passed).toBe(LIMIT - 2)
   })
 })
+
+test('a member that is behind asks nobody for shares or counts after each long turn', async () => {
+  await using cluster = await start({}, { nodes: 8 })
+  const sent = () => cluster.node('n2').metrics().link_messages_sent_total ?? 0
+  const overload = async (rounds: number) => {
+    for (let round = 0; round < rounds; round++) {
+      for (const turnMs of [300, 1100]) {
+        cluster.busy('n2', turnMs)
+        await cluster.run(1100)
+      }
+    }
+  }
+  await overload(3)
+  const before = sent()
+  await overload(8)
+  expect(sent() - before).toBeLessThan(90)
+  cluster.busy('n2', 0)
+  await cluster.run(15_000)
+  cluster.freeze('n1', 300)
+  expect(await cluster.hit('n2', 3)).toEqual(QUICK)
+})

@@ -286,8 +286,8 @@ export class KeptCounts {
     // On a member whose turns are all that long, a wait that began anew in each of them would never end.
     const isSteady = this.#awakeMs < this.#wokeMs + BEAT_MS
     this.#awakeMs = this.#wokeMs = nowMs
-    // Among many members, the questions of one that is overloaded would keep it so.
-    if (isSteady || (!this.#host.roster.isFew && this.#host.paths.graceMs > 0)) return
+    // The questions of a member that is behind would keep it so. The others send their hits anyway.
+    if (isSteady || this.#host.paths.graceMs > 0) return
     this.#epoch++
     this.handOver.collectAgain()
   }

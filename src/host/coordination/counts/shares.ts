@@ -207,6 +207,8 @@ export class Shares {
     const known = this.#grantByOwner.get(owner)
     const holds = known?.keeper === keeper && known.askedMs >= kept.lastWakeMs(now)
     if (holds && now < known.retryMs) return known.part
+    // A member that is behind loses its grants in each long turn, and the questions would keep it behind.
+    if (host.paths.graceMs > 0) return 0
     const grant = { keeper, askedMs: now, part: 0, retryMs: NEVER }
     this.#grantByOwner.set(owner, grant)
     void this.#ask(owner, grant)
