@@ -1,7 +1,7 @@
 // Tests a node with a data folder on real sockets and a real disk: after a restart it and the
 // others have its own keys, with their remaining time.
 
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, describe, expect, test } from 'vitest'
@@ -59,6 +59,16 @@ describe('a node with a data folder', () => {
       expect(Math.abs(stillEnds - ends)).toBeLessThan(50)
       expect(second.state.stats().own?.generation).toBeGreaterThan(generation)
       await second.close()
+    }
+  })
+
+  test('has a write in its file when that resolves, also beside another member', async () => {
+    const dataDir = newFolder()
+    const other = await create({ name: 'b' })
+    const node = await create({ name: 'a', join: other.address, state: { dataDir } })
+    for (const value of ['the first value', 'the second value', 'the third value']) {
+      await node.state.map('values').set(value.slice(4, 7), value)
+      expect(readFileSync(join(dataDir, 'hearsay.state'), 'latin1')).toContain(value)
     }
   })
 

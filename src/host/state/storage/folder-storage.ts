@@ -91,6 +91,10 @@ export class FolderStorage implements Storage {
     return this.#write()
   }
 
+  confirmed(isUrgent: boolean): Promise<unknown> | undefined {
+    return this.isKeeping ? this.#flushes.prompt(isUrgent) : undefined
+  }
+
   #write(): Promise<void> | undefined {
     this.#keepRows()
     return this.#persistence.written()

@@ -42,7 +42,7 @@ export interface Storage {
    */
   settled(): Promise<void> | undefined
   /**
-   * The wait of a write that need not be `settled`, for a database that works. It never rejects, and ends within about
+   * The wait of a write that need not be `settled`, for a disk or database that works. It never rejects, and ends within about
    * a second. Without `isUrgent`, the write goes with the next group.
    */
   confirmed?(isUrgent: boolean): Promise<unknown> | undefined
