@@ -40,14 +40,14 @@ export const members: MakeWorkload = (world) => {
       const suspects = new Set<string>()
       run.node.on('member-suspect', ({ member }) => suspects.add(member.name))
       run.node.on('member-refuted', ({ member }) => suspects.delete(member.name))
-      const failed = new Set<string>()
+      const living = new Set(run.node.members({ status: 'alive' }).map(({ name }) => name))
       const noteFailure = ({ name, address }: Pick<Failure, 'name' | 'address'>) => {
         const failure = { by: run, name, address, atMs: world.nowMs }
-        failed.add(name)
+        living.delete(name)
         failures.push(failure)
         return failure
       }
-      run.node.on('member-join', ({ member }) => failed.delete(member.name))
+      run.node.on('member-join', ({ member }) => living.add(member.name))
       run.node.on('member-failed', ({ member }) => {
         const failure = noteFailure(member)
         if (!suspects.delete(member.name)) report(world, 'order', failure, 'without a suspicion')
@@ -56,9 +56,12 @@ export const members: MakeWorkload = (world) => {
       run.node.on('gap', ({ missed }) => {
         if (!world.plan.hasTinyLimits || !missed) return
         for (const member of run.node.members()) {
-          if (member.status === 'suspect') suspects.add(member.name)
-          const isNew = suspects.has(member.name) && !failed.has(member.name)
-          if (member.status === 'failed' && isNew) noteFailure(member)
+          const { name, status } = member
+          // A crash brings the suspicion and the failure in one step, so the gap may hide both.
+          const isNew = status === 'failed' && living.has(name)
+          if (isNew) noteFailure(member)
+          if (isNew || status === 'suspect') suspects.add(name)
+          if (status === 'alive' || status === 'suspect') living.add(name)
         }
       })
     },
