@@ -2,6 +2,7 @@
 // has a gap, and each gap has a cause.
 
 import type { Delivery, Message, Topic } from 'hearsay'
+import { isShort } from '../outages.ts'
 import { pick } from '../plan.ts'
 import {
   areWorkers,
@@ -246,7 +247,10 @@ function checkSubscribe(world: World, call: Call<unknown>): void {
     world.report('delivery', call, `rejects: ${error.message}`)
   }
   // The first members start at 0, and may still be joining when the storm begins.
-  const joinedMs = Math.min(run.readyMs + OTHER_SEEDS_MS, Math.max(0, run.startMs) + JOIN_MS)
+  const dueMs = Math.max(0, run.startMs) + JOIN_MS
+  // `subscribe` waits for the shared values, and an outage can keep them away.
+  const mayLackValues = !world.outagesIn(run.startMs, dueMs).every(isShort)
+  const joinedMs = Math.min(run.readyMs + OTHER_SEEDS_MS, mayLackValues ? NEVER : dueMs)
   const tookMs = Math.floor(settledMs - Math.max(atMs, joinedMs))
   world.judge('subscribe resolves in time')
   if (tookMs > SUBSCRIBE_MS + 4 * run.turnMs) world.report('partition', call, `takes ${tookMs} ms`)
