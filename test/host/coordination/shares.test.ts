@@ -138,6 +138,19 @@ describe.each([{}, ESTIMATE])('with %j', (options) => {
   })
 })
 
+test('a hit does not wait for a stalled owner that only its caller has passed over', async () => {
+  await using cluster = await start({})
+  cluster.freeze('n1', 3000)
+  await cluster.hit('n2', 1)
+  await cluster.run(1100)
+  const ranking = new Rendezvous(cluster.names)
+  const clients = Array.from({ length: 99 }, (_, at) => `other ${at}`)
+  const ownersOf = (client: string) => `${ranking.nearest(`api:${client}`, 2)}`
+  const unaware = ownersOf(cluster.key) === 'n1,n3' ? 'n4' : 'n3'
+  const client = clients.find((one) => ownersOf(one) === `n1,${unaware}`)
+  expect(await cluster.hit('n2', 3, client ?? expect.unreachable())).toEqual(QUICK)
+})
+
 describe('a hit that is reported later', () => {
   /** The member n2 has passed two hits, and has reported only the first. */
   async function withUnreportedHit(client: 'key' | 'movingKey' = 'key', windowMs?: number) {

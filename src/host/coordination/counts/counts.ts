@@ -93,7 +93,7 @@ export class Counts {
       host: tables.host,
       kept: this.kept,
       known: this.#known,
-      send: (change) => this.#send(change),
+      send: (change, onDetour) => this.#send(change, onDetour),
       onLost: tables.overflow(UNREPORTED),
     })
     this.#batches = new Batches(clock, (owner, changes) => this.#sendBatch(owner, changes))
@@ -138,7 +138,7 @@ export class Counts {
   }
 
   /** Changes a count at its owner. If no other member answers, this one counts by itself. */
-  async #send(first: Change): Promise<Count> {
+  async #send(first: Change, onDetour?: () => void): Promise<Count> {
     const { ready, selfName } = this.#host
     if (this.#awaitsStore) await this.#parts.ready({ timeoutMs: JOIN_WITHIN_MS })
     if (this.kept.handOver.isJoining) await ready({ timeoutMs: JOIN_WITHIN_MS })
@@ -157,6 +157,8 @@ export class Counts {
         outcome = await this.#batches.add(owner, change)
       }
       if (outcome === null) {
+        // The next member may not have passed the silent owner over yet.
+        if (this.#membership.hasSilent) onDetour?.()
         change = { id: this.kept.newId(), ...change }
         const routed = { hops: 1, silent, ...change }
         outcome = await this.#request(owner, REQUEST, routed, ANSWER_WITHIN_MS, readOutcome)

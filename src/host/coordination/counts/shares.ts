@@ -36,8 +36,8 @@ export interface SharesParts {
   readonly host: TableHost
   readonly kept: KeptCounts
   readonly known: KnownCounts
-  /** Takes a change to its owner. */
-  readonly send: (change: Change) => Promise<Count>
+  /** Takes a change to its owner. `onDetour` is called if that may forward it to a silent member. */
+  readonly send: (change: Change, onDetour?: () => void) => Promise<Count>
   /** Called for hits that have passed, and that no owner has taken. */
   readonly onLost: (hits: number) => void
 }
@@ -59,6 +59,8 @@ interface Open {
   unsent: Change | undefined
   readonly onConfirmed: (() => void)[]
 }
+
+type OnEnd = (count?: Count, error?: unknown) => void
 
 export class Shares {
   readonly #parts: SharesParts
@@ -114,12 +116,13 @@ export class Shares {
         resolve(estimate)
       }
       const stop = host.paths.whenLate(owner, pass)
-      this.#send(mine, change, (count, error) => {
+      const onEnd: OnEnd = (count, error) => {
         stop()
         if (count !== undefined) resolve(count)
         else if (hasPassed) this.#parts.onLost(hits)
         else reject(error)
-      })
+      }
+      this.#send(mine, change, onEnd, pass)
     })
   }
 
@@ -169,8 +172,8 @@ export class Shares {
     this.#send(open, change, (count) => count ?? this.#parts.onLost(change.hits))
   }
 
-  #send(open: Open, change: Change, onEnd: (count?: Count, error?: unknown) => void): void {
-    const end = (count?: Count, error?: unknown) => {
+  #send(open: Open, change: Change, onEnd: OnEnd, onDetour?: () => void): void {
+    const end: OnEnd = (count, error) => {
       open.hits -= change.hits
       if (--open.messages === 0 && open.unsent === undefined) {
         this.#openByKey.delete(change.key)
@@ -179,7 +182,9 @@ export class Shares {
       onEnd(count, error)
     }
     open.messages++
-    this.#parts.send({ isCovered: true, ...change }).then(end, (error) => end(undefined, error))
+    this.#parts
+      .send({ isCovered: true, ...change }, onDetour)
+      .then(end, (error) => end(undefined, error))
   }
 
   // ---- grants and recalls -----------------------------------------------------------------

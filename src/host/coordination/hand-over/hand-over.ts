@@ -35,7 +35,10 @@ export interface TableHandOver
     | 'isStandby'
     | 'isUnconfirmed'
   > {
-  readonly membership: Pick<Membership, 'keeperOf' | 'confirmedOwner' | 'passOver' | 'meet'>
+  readonly membership: Pick<
+    Membership,
+    'keeperOf' | 'hasSilent' | 'confirmedOwner' | 'passOver' | 'meet'
+  >
   readonly placement: Placement
   readonly rebalancer: Pick<Rebalancer, 'scan' | 'replicate' | 'sendNow' | 'markPlaced'>
   readonly leavers: ReadonlySet<string>

@@ -49,7 +49,11 @@ export class Membership {
 
   /** Whether an open question or a silent member may still give this node another keeper. */
   get awaitsAnswers(): boolean {
-    return this.#questions.isAsking || this.#keepers.silent().length > 0
+    return this.#questions.isAsking || this.hasSilent
+  }
+
+  get hasSilent(): boolean {
+    return this.#keepers.silent().length > 0
   }
 
   /** Handles a member that has joined, or whose entry in the member table has changed. */
