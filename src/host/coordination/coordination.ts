@@ -16,6 +16,7 @@ import type { StoredRows } from '../state/storage/stored-rows.ts'
 import { Attendance, processIdOf } from './council/attendance.ts'
 import { Council, type CouncilParts } from './council/council.ts'
 import { reportOf } from './council/council-report.ts'
+import { announceMerge, isMerge } from './council/merge-event.ts'
 import { Tokens } from './council/tokens.ts'
 import { Counts } from './counts/counts.ts'
 import { Roster } from './hand-over/roster.ts'
@@ -182,6 +183,7 @@ export class Coordination implements Part {
   }
 
   hear({ event, payload }: Extract<Notice, { kind: 'event' }>): void {
+    if (isMerge(event.name, payload)) this.#shards.sidesMet()
     const runs = readReleased(event.name, payload)
     if (runs !== undefined) this.#parts.clock.soon(() => this.leases.voter.freeRuns(runs))
   }
@@ -314,7 +316,8 @@ function makeLeases(host: TableHost, parts: CoordinationParts): Leases {
   const unreported = new UnreportedRuns({ host, claims, traces })
   const records = new ClaimRecords({ host, claims, runs, traces, unreported })
   const onColdStart = () => parts.rows.resumeAfterFullStop()
-  const council = new Council({ ...parts, onColdStart, host, attendance, records, tokens })
+  const onMerge = () => parts.allowsSplit && announceMerge(parts.commands)
+  const council = new Council({ ...parts, onColdStart, onMerge, host, attendance, records, tokens })
   const onRestored = () => council.shareRestored()
   storeClaims({ clock: host.clock, rows: parts.rows, claims, tokens, onRestored })
   const voter = new Voter({ host, claims, council, runs, tokens, traces, unreported, writes })

@@ -36,6 +36,8 @@ export interface CouncilParts
   readonly mayBeSought: () => boolean
   /** This node helps to found a council, and no member knows an earlier one. */
   readonly onColdStart: () => void
+  /** The council in which this node had a seat has yielded to another one. */
+  readonly onMerge: () => void
 }
 
 export class Council {
@@ -351,7 +353,9 @@ export class Council {
   #merge(term: Term, before: Term, wasSeat: boolean): void {
     const { attendance, envoy } = this.#parts
     for (const seat of before.seats) if (attendance.mayLive(seat)) this.inform(seat.name)
-    if (wasSeat) for (const { name, process } of term.seats) void envoy.push(name, process)
+    if (!wasSeat) return
+    for (const { name, process } of term.seats) void envoy.push(name, process)
+    this.#parts.onMerge()
   }
 
   #followOutdated(): void {

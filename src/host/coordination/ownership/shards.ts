@@ -67,12 +67,16 @@ export class Shards implements ShardKeeper {
     })
   }
 
-  /** A member that returns may have served any shard. The leases end when the two councils have become one. */
+  /** A member that returns may have been on another side. */
   memberChanged(name: string, change: Change): void {
     if (change === 'failed') this.#failed?.add(name)
     else if (change === 'forget' || change === 'leave') this.#failed?.delete(name)
-    else if (change === 'join' && this.#failed?.delete(name) && !this.#isClosed)
-      this.#merge.set(this.#parts.leases.host.clock.now() + SETTLE_MS)
+    else if (change === 'join' && this.#failed?.delete(name)) this.sidesMet()
+  }
+
+  /** The other side may have served any shard. The leases end when the two councils have become one. */
+  sidesMet(): void {
+    if (!this.#isClosed) this.#merge.set(this.#parts.leases.host.clock.now() + SETTLE_MS)
   }
 
   /** The node announces its leave. */

@@ -219,6 +219,34 @@ test('after a split brain, the owner has a new token, and has learned that the k
   expect(after?.token).toBeGreaterThan(elsewhere?.token ?? Number.NaN)
 })
 
+test.each([
+  ['the larger side', 'n2', 'n5'],
+  ['the smaller side', 'n5', 'n2'],
+])(
+  'after a split brain, an owner that has started on %s gets a new token too',
+  async (_, near, far) => {
+    await using cluster = await documents({ nodes: 5, splitBrain: 'allow' })
+    cluster.partition(['n1', 'n5'])
+    await cluster.run(45_000)
+    await cluster.complete(cluster.node(near).leave())
+    const owner = await cluster.add(near)
+    const editAt = (node: Node) => cluster.complete(cluster.edit(node, { key: 'doc' }))
+    cluster.serve(owner)
+    for (const [name, stop] of cluster.stops) if (name !== far && name !== near) stop()
+    await cluster.run(5000)
+    await editAt(owner)
+    await editAt(cluster.node(far))
+    cluster.stops.get(far)?.()
+    await cluster.run(1000)
+    cluster.heal()
+    await cluster.run(90_000)
+    await editAt(owner)
+    const [, elsewhere, after] = cluster.runs.map(({ ownership }) => ownership)
+    expect(cluster.runs.map(({ by }) => by)).toEqual([near, far, near])
+    expect(after?.token).toBeGreaterThan(elsewhere?.token ?? Number.NaN)
+  },
+)
+
 test('a third member relays the requests of a caller that cannot reach the owner', async () => {
   await using cluster = await documents({ nodes: 5 })
   const [key, caller] = [cluster.keyOf('n2', 'n1'), cluster.node('n1')]
