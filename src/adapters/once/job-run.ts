@@ -5,7 +5,7 @@ import type { Node } from '../../host/api/node-api.ts'
 import type { OnceRun } from '../../host/api/once-api.ts'
 import { KEY_LENGTH_MAX } from '../../host/coordination/leases/protocol/claim-messages.ts'
 import type { EndRun } from '../../host/coordination/schedules/own-runs.ts'
-import type { PlannedRun } from '../../host/coordination/schedules/run-notes.ts'
+import { jobKeyOf, type PlannedRun } from '../../host/coordination/schedules/run-notes.ts'
 import type { EndJob } from '../../host/reports/activity/jobs.ts'
 import { type TracedRun, tracerOf } from '../../host/reports/activity/tracing.ts'
 import { shortName } from '../short-name.ts'
@@ -46,12 +46,11 @@ const NAME_LENGTH_MAX = KEY_LENGTH_MAX - ' 2000-01-01T00:00:00.000Z'.length
 /** The name of a job in its keys, notes and history. */
 export const storedName = (name: string) => (name.length > NAME_LENGTH_MAX ? shortName(name) : name)
 const timeOf = ({ plannedMs }: PlannedRun) => new Date(plannedMs).toISOString()
-export const keyOf = (run: PlannedRun) => `${run.job} ${timeOf(run)}`
 export const fieldsOf = (run: PlannedRun) => ({ job: run.job, plannedFor: timeOf(run) })
 
 /** Undefined for a node without tracing. */
 export function beginSpan(node: Node, run: PlannedRun): TracedRun | undefined {
-  return tracerOf(node)?.scheduledRun(keyOf(run))
+  return tracerOf(node)?.scheduledRun(jobKeyOf(run))
 }
 
 /** `token` is the one that the job receives. */
@@ -98,7 +97,7 @@ export async function runJob(
 }
 
 function beginReport(host: JobNode, due: DueRun, record: EndRun, span: TracedRun | undefined) {
-  const count = host.counters.beginRun('once', keyOf(due))
+  const count = host.counters.beginRun('once', jobKeyOf(due))
   return (result: Result, err: unknown) => {
     count(result)
     record(result, err)

@@ -11,8 +11,9 @@ import { HearsayError, type Millis } from '../../core/index.ts'
 import type { OnceOptions } from '../../host/api/once-api.ts'
 import { isLeaving } from '../../host/base/is-leaving.ts'
 import type { Role } from '../../host/coordination/schedules/hold.ts'
+import { jobKeyOf } from '../../host/coordination/schedules/run-notes.ts'
 import { type Failure, type HeldKey, type JobNode, loggerOf, type RunHold } from './job-node.ts'
-import { beginSpan, type DueRun, fieldsOf, keyOf, runJob } from './job-run.ts'
+import { beginSpan, type DueRun, fieldsOf, runJob } from './job-run.ts'
 import type { ScheduleOptions } from './options.ts'
 import { type Candidate, firstState, next, type RunEvent, type RunState } from './run-state.ts'
 
@@ -177,7 +178,7 @@ export class RunDriver {
       return key.keep(() => this.#handle(wait ? this.#beginTurn() : this.#beginFirstTry()))
     }
     const terms = this.#terms(REMEMBERED_MS, wait, due.signal)
-    host.once(keyOf(due), terms, onGranted, (failure, runner) => {
+    host.once(jobKeyOf(due), terms, onGranted, (failure, runner) => {
       due.runner = runner
       const isCancelled = due.signal?.aborted === true
       this.#handle(failure ? { kind: 'rejected', isCancelled, ...failure } : { kind: 'returned' })

@@ -170,6 +170,8 @@ function afterNote(state: RunState, status: RunStatus, candidate: Candidate): Ru
     const error = new HearsayError('HEARSAY_TIMEOUT', TOO_LATE, { reason: 'busy' })
     return { ...state, at: { step: 'finish', failure: { error } } }
   }
+  // The run has ended behind a partition that outlasted its key. Only the history has that end.
+  if (status.hasRun) return { ...state, at: { step: 'finish' } }
   // A member that has waited cannot trust a note without starts: its replicas may have ended with the runner.
   const isUnbegun =
     status.starts === status.declined && (state.role === 'runs' || status.starts > 0)

@@ -129,7 +129,7 @@ export class Coordination implements Part {
     )
     this.leases = leases
     this.#parts = parts
-    this.openRuns = new OpenRuns(this.tables, parts.rows, leases.budget, leases.council)
+    this.openRuns = new OpenRuns(this.tables, parts.rows, leases)
     const { histories } = this.openRuns
     activity.jobs.histories = histories.reports
     this.#trustee = new Trustee({

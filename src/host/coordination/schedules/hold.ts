@@ -13,6 +13,7 @@ import {
   type Note,
   type PlannedRun,
   RENEW_MS,
+  RETRY_MS,
   type RunStatus,
 } from './run-notes.ts'
 
@@ -35,8 +36,6 @@ export interface HoldParts {
   readonly flush: () => Promise<unknown> | undefined
 }
 
-/** A cut-off node looks for a quorum at this interval, so that a stall uses up no more of the note than it lasts. */
-const RETRY_MS = 5000
 const OPEN = { starts: 0, leaves: 0, declined: 0, isOver: false, isLost: false, untilMs: 0 }
 
 export class Hold implements Expiring {

@@ -3,8 +3,9 @@
 // for the open notes: at once, and then at growing intervals. Other copies of the package call this class too.
 //
 // A note is only a hint to wait for the key of the run; that key decides whether the run is repeated.
-// Invariant: a note expires before the key of a finished run does. Only members that run the job or wait
-// for its key renew the note, and only with a quorum. So a note whose end was lost cannot repeat a finished run.
+// Invariant: a note expires before the key of a finished run does. A member renews the note only with a quorum, and while
+// it holds the key, waits for it (hold.ts) or has just asked for it (unattended-runs.ts).
+// So a note whose end was lost cannot repeat a finished run.
 
 import { backOffMs } from '../../../core/base/back-off.ts'
 import type { Millis } from '../../../core/index.ts'
@@ -17,16 +18,17 @@ import { Deadline } from '../../base/deadline.ts'
 import type { Part } from '../../base/part.ts'
 import { warnOnce } from '../../base/warning-limit.ts'
 import type { StoredRows } from '../../state/storage/stored-rows.ts'
-import type { Council } from '../council/council.ts'
 import type { TableHost } from '../hand-over/table.ts'
 import type { Tables } from '../hand-over/tables.ts'
 import { ASK_MS } from '../hand-over/times.ts'
+import type { Leases } from '../leases/caller/leases.ts'
 import { type Follower, Followers } from './followers.ts'
 import { Histories } from './histories.ts'
 import { Hold, type HoldParts, type Role } from './hold.ts'
 import { hasFinished, mayHaveRun } from './job-record.ts'
 import { type Note, type PlannedRun, REPLICAS, readNotes, writeNotes } from './run-notes.ts'
 import { ScheduleTable } from './schedule-table.ts'
+import { UnattendedRuns } from './unattended-runs.ts'
 
 /** The property of a node with its open runs. A bundler may give an adapter another copy of this file. */
 export const OPEN_RUNS: unique symbol = Symbol.for('hearsay.open-runs')
@@ -49,6 +51,7 @@ export class OpenRuns implements Part {
   /** The next start finds the open notes. */
   readonly #isStored: boolean
   readonly #holdParts: HoldParts
+  readonly #unattended: UnattendedRuns
   readonly #followers = new Followers()
   readonly #holds = new Set<Hold>()
   readonly #stopped = new AbortController()
@@ -56,21 +59,23 @@ export class OpenRuns implements Part {
   #questions = 0
   #isAsking = false
 
-  /** `calls` is the budget that refuses further calls of `once`. */
   constructor(
     tables: Tables,
     rows: StoredRows,
-    calls: Budget,
-    council: Pick<Council, 'cause' | 'mayBeCutOff' | 'obstacle'>,
+    leases: Pick<Leases, 'acquire' | 'budget' | 'council'>,
   ) {
+    const { budget, council } = leases
     const { clock, onRequest, selfName } = tables.host
     this.#host = tables.host
-    this.#budget = calls.part()
+    this.#budget = budget.part()
     this.#nextQuestion = new Deadline(clock, () => void this.#askOwners())
     const onLeave = () => {
       for (const hold of this.#holds) hold.leave()
     }
-    this.table = new ScheduleTable(tables, rows, onLeave)
+    const onNote = (note: Note) => this.#unattended.watch(note)
+    const write = (note: Note) => this.table.writeNote(note)
+    this.table = new ScheduleTable(tables, rows, { onLeave, onNote })
+    this.#unattended = new UnattendedRuns({ clock, leases, notes: this.table.notes, write })
     this.#isStored = rows.isStored
     const areSeatsSilent = () => council.mayBeCutOff
     const isCutOff = () => council.obstacle !== undefined || areSeatsSilent()
@@ -82,7 +87,7 @@ export class OpenRuns implements Part {
       holds: this.#holds,
       isLeaving: () => this.table.handOver.isLeaving,
       isCutOff: () => council.cause !== undefined,
-      write: (note) => this.table.writeNote(note),
+      write,
       exchange: (note) => this.#exchange(note),
       flush: () => rows.flush(),
     }
@@ -133,6 +138,7 @@ export class OpenRuns implements Part {
     this.#logAbandoned()
     this.#stopped.abort(ENDED)
     this.#nextQuestion.stop()
+    this.#unattended.stop()
     this.histories.ownRuns.stop()
     for (const hold of this.#holds) hold.end(false)
   }

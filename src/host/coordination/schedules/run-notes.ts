@@ -58,6 +58,8 @@ interface JobRow extends Placed {
 export const NOTE_MS = 240_000
 /** How often a note, and the record of a run at work, are renewed. */
 export const RENEW_MS = 60_000
+/** A cut-off node looks for a quorum at this interval, so that a stall uses up no more of the note than it lasts. */
+export const RETRY_MS = 5000
 /** How many members own the row of a job. */
 export const REPLICAS = 3
 export const JOBS_MAX = 10_000
@@ -66,6 +68,10 @@ const OPEN_MAX = 100
 const OVER_MAX = 8
 const NOTES_MAX = 10_000
 const NEWS = ['isOver', 'isLost', 'starts', 'leaves', 'declined'] as const
+
+/** The job key that decides who runs a planned time. */
+export const jobKeyOf = ({ job, plannedMs }: PlannedRun) =>
+  `${job} ${new Date(plannedMs).toISOString()}`
 
 export class RunNotes {
   readonly rows = new ExpiringRows<JobRow>(JOBS_MAX)

@@ -23,6 +23,12 @@ const RECORDS_FULL = `this node keeps the history of ${RECORDS_MAX} scheduled jo
 const SECOND_RUN =
   'a scheduled job has run more than once for one planned time; check its effects, and what paused or cut off these members'
 
+interface Listeners {
+  readonly onLeave: () => void
+  /** Receives each note that is written or arrives here. */
+  readonly onNote: (note: Note) => void
+}
+
 export class ScheduleTable {
   readonly notes = new RunNotes()
   readonly records = new JobRecords()
@@ -30,8 +36,9 @@ export class ScheduleTable {
   readonly #host: TableHost
   readonly #stored: StoredSchedules
   readonly #onEvicted: (jobs: number) => void
+  readonly #onNote: Listeners['onNote']
 
-  constructor(tables: Tables, rows: StoredRows, onLeave: () => void) {
+  constructor(tables: Tables, rows: StoredRows, { onLeave, onNote }: Listeners) {
     const { clock } = tables.host
     this.#stored = new StoredSchedules({
       clock,
@@ -44,6 +51,7 @@ export class ScheduleTable {
     const noted = () => this.notes.rows.keys(clock.now())
     const recorded = () => this.records.list(clock.now()).map(({ job }) => job)
     this.#host = tables.host
+    this.#onNote = onNote
     this.#onEvicted = tables.overflow(NOTES_FULL)
     this.handOver = tables.add({
       name: TABLE,
@@ -100,6 +108,7 @@ export class ScheduleTable {
   #keepNote(note: Note): boolean {
     const { isNews, evicted } = this.notes.merge(note, this.#host.clock.now())
     this.#stored.keepNote(note)
+    this.#onNote(note)
     if (evicted > 0) this.#onEvicted(evicted)
     this.#host.roster.announceBootId()
     return isNews
