@@ -130,13 +130,15 @@ function checkOutcome(world: World, call: Call<Message>, runner: Run | undefined
   if (causeOf(error) === 'HEARSAY_TIMEOUT') world.judge('late request does not start')
 }
 
-/** The offers that the caller can reach, and that overlap with the time in which news reaches it. */
-function offersNear(world: World, offers: readonly Offer[], call: Call<unknown>) {
+/** The offers that the caller can reach, and that overlap with the time in which news reaches it. A relay takes a keyed request to another worker. */
+function offersNear(world: World, offers: readonly Offer[], call: Call<unknown>, hasKey = false) {
   const sinceMs = call.atMs - NEWS_MS - world.slackMs
   const endOf = ({ run, toMs }: Offer) => Math.min(toMs, run.stopMs)
   const near = offers.filter(
     (offer) =>
-      offer.fromMs <= call.settledMs && endOf(offer) >= sinceMs && !areWorkers(offer.run, call.run),
+      offer.fromMs <= call.settledMs &&
+      endOf(offer) >= sinceMs &&
+      (hasKey || !areWorkers(offer.run, call.run)),
   )
   const steady = near.filter(
     (offer) =>
@@ -185,7 +187,7 @@ function checkChoice(world: World, offers: readonly Offer[], round: Round, uneve
   const [call] = round.calls.toSorted((one, other) => other.settledMs - one.settledMs)
   const froms = round.calls.map(({ value }) => value?.from)
   if (call === undefined || froms.includes(undefined) || !isCalm(world, round, call)) return
-  const { steady, isChanging } = offersNear(world, offers, call)
+  const { steady, isChanging } = offersNear(world, offers, call, round.owners !== undefined)
   if (isChanging || call.run.readyMs + KNOWN_MS > call.atMs) return
   if (round.owners !== undefined) {
     world.judge('request reaches its owner')
