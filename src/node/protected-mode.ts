@@ -16,7 +16,7 @@ const TWO_STEPS =
   'give all members a key from `hearsay keygen` (keyring, HEARSAY_KEY), or set plaintext: true (--plaintext) if anyone who reaches the port may join'
 const STAYS = `a node without a key stays on this machine; ${TWO_STEPS}`
 const NEEDS_LABEL =
-  'needed to join without a key, or all your projects on this machine form one cluster; give each project its own, or a key'
+  'needed to join without a key, or all your projects on this machine form one cluster; give each project its own'
 
 function isLocal(host: string): boolean {
   const ip = parseIp(host)
@@ -35,13 +35,13 @@ export function protectionProblems({ bind, advertise, seeds, core }: Plan): read
     ...(seeds.map(seedHost).some(isRemoteSeed) ? ['join'] : []),
   ]
   if (remote !== undefined) return [`${remote}: it is not localhost, but ${STAYS}`]
-  return seeds.length > 0 && !core.label ? [`label: ${NEEDS_LABEL}`] : []
+  return seeds.length > 0 && core.label === undefined ? [`label: ${NEEDS_LABEL}`] : []
 }
 
 /** Says why a protected node does not dial this address of a seed. */
 export function seedRefusal({ core }: Plan, { ip, host }: Address): string | undefined {
   if (!isLoopback(ip)) return `${host} is not localhost, but ${STAYS}`
-  return core.label ? undefined : `a label is ${NEEDS_LABEL}`
+  return core.label === undefined ? `a label is ${NEEDS_LABEL}` : undefined
 }
 
 /** Gives a protected node its address and its key. Rejects with `HEARSAY_CONFIG`. */

@@ -60,9 +60,9 @@ describe('a node without a key', () => {
     await expect(node.join('192.0.2.1')).rejects.toThrow(/192\.0\.2\.1 is not localhost.*keygen/)
   })
 
-  test.each([undefined, ''])('does not join with the label %j', async (label) => {
-    const first = kept(await createNode({ label, bind: '127.0.0.1:0' }))
-    await expect(createNode({ label, join: 'localhost' })).rejects.toThrow('label: needed to join')
+  test('joins only with a label', async () => {
+    const first = kept(await createNode({ bind: '127.0.0.1:0' }))
+    await expect(createNode({ join: 'localhost' })).rejects.toThrow('label: needed to join')
     await expect(first.join('127.0.0.1:1')).rejects.toThrow('a label is needed to join')
   })
 
