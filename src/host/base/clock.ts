@@ -21,7 +21,7 @@ export interface Clock {
   alarm(ring: () => void): Alarm
   /** Runs after packets that have already arrived have been read. */
   soon(run: () => void): void
-  /** A whole number from the system's random source, to seed a `Random`. */
+  /** A whole number from the system's random source, to seed a `Random`. A virtual clock repeats it. */
   seed(): number
 }
 

@@ -23,6 +23,7 @@ const CALL_MS = 20_000
 export class StoreDisk implements Disk {
   readonly #parts: StorageParts
   readonly #store: StateStore
+  readonly #newId: () => number
   /** The log of this node; undefined after a failure, which may have left anything. */
   #own: LogEnd | undefined
   /** The logs that this node holds all of. */
@@ -31,9 +32,10 @@ export class StoreDisk implements Disk {
   #yields = false
   #isFresh = false
 
-  constructor(parts: StorageParts, store: StateStore) {
+  constructor(parts: StorageParts, store: StateStore, newId: () => number) {
     this.#parts = parts
     this.#store = store
+    this.#newId = newId
   }
 
   /** Whether a snapshot would free other logs. */
@@ -77,7 +79,7 @@ export class StoreDisk implements Disk {
       else await this.run({ kind: 'replace', bytes: sharedBook(this.#parts).file(0) })
       return
     }
-    const end = { id: clock.seed().toString(36), parts: 1 }
+    const end = { id: this.#newId().toString(36), parts: 1 }
     const merged = this.#yields ? [] : [...this.#merged, ...(own ? [own] : [])]
     this.#yields = false
     await answerOf(clock, this.#store.begin(config.label, { ...end, bytes }, merged))

@@ -23,6 +23,7 @@ const FAILED =
 export class StorePosts {
   readonly #parts: StorageParts
   readonly #store: StateStore
+  readonly #newId: () => number
   readonly #isWriter: () => boolean
   readonly #next: Deadline
   readonly #silentMsByName = new Map<string, Millis>()
@@ -30,9 +31,15 @@ export class StorePosts {
   #knownIds: ReadonlySet<number> = new Set()
   #isBusy = false
 
-  constructor(parts: StorageParts, store: StateStore, isWriter: () => boolean) {
+  constructor(
+    parts: StorageParts,
+    store: StateStore,
+    newId: () => number,
+    isWriter: () => boolean,
+  ) {
     this.#parts = parts
     this.#store = store
+    this.#newId = newId
     this.#isWriter = isWriter
     this.#next = new Deadline(parts.clock, () => void this.#exchange())
   }
@@ -82,7 +89,7 @@ export class StorePosts {
     const { clock, config, rows } = this.#parts
     this.#unsent = this.#unsent.filter(([, { untilMs }]) => untilMs > clock.now())
     const records = this.#unsent.map(rows.recordOf)
-    const post = { id: clock.seed() % 2 ** 31, text: JSON.stringify(records) }
+    const post = { id: this.#newId() % 2 ** 31, text: JSON.stringify(records) }
     await answerOf(clock, this.#store.post(config.label, post))
     this.#unsent.splice(0, records.length)
   }

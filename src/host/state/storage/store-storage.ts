@@ -79,6 +79,9 @@ export class StoreStorage implements Storage {
   #flushed: Reach | undefined
   #isLeaving = false
   #hasGivenUp = false
+  #idCount = 0
+  /** The id of a log or a post must never repeat, and a virtual clock gives one seed for a whole process. */
+  readonly #newId = () => this.#parts.clock.seed() + this.#idCount++
 
   constructor(parts: StoreStorageParts) {
     const { clock, rows } = parts
@@ -88,7 +91,7 @@ export class StoreStorage implements Storage {
     this.#election = new Deadline(clock, () => this.#elect())
     this.#flushes = new Flushes(clock, (isUrgent) => this.#flush(isUrgent))
     this.#flushes.onLate = () => warnEachMinute(parts, { writer: this.#writers.first }, LATE)
-    this.#posts = new StorePosts(parts, parts.store, () => this.#log !== undefined)
+    this.#posts = new StorePosts(parts, parts.store, this.#newId, () => this.#log !== undefined)
     this.#nextReview = new Deadline(clock, () => void this.#review())
     rows.onChange = () => this.#planRows()
     rows.onFlush = () => this.confirmed(true)
@@ -129,7 +132,7 @@ export class StoreStorage implements Storage {
 
   /** Rejects if a log cannot be read. */
   async #load(): Promise<boolean> {
-    const disk = new StoreDisk(this.#parts, this.#parts.store)
+    const disk = new StoreDisk(this.#parts, this.#parts.store, this.#newId)
     const ended = await disk.load().catch((error) => messageOf(error))
     if (typeof ended === 'object') throw ended
     if (ended === undefined) this.#loaded = disk
@@ -158,7 +161,7 @@ export class StoreStorage implements Storage {
       this.#log = undefined
       void log?.persistence.close()
     } else if (log === undefined) {
-      const disk = loaded ?? new StoreDisk(this.#parts, store)
+      const disk = loaded ?? new StoreDisk(this.#parts, store, this.#newId)
       const persistence = new Persistence({
         ...{ clock, disk, logger, path: 'state.store', counts: this.#counts },
         ...{

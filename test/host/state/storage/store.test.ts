@@ -182,6 +182,19 @@ describe('while the database is down', () => {
     expect(await cluster.complete(node.claim('webhook', DAY))).toBe(false)
   })
 
+  test('a writer that begins its log anew afterwards does not delete the new one', async () => {
+    const { cluster, restart, store } = await stored(1)
+    await cluster.complete(flagsAt(cluster, 'n1').set('sale', true))
+    await cluster.run(15_000)
+    store.isDown = true
+    const late = flagsAt(cluster, 'n1').set('late', true)
+    await cluster.complete(Promise.allSettled([late]))
+    store.isDown = false
+    const begin = vi.spyOn(store, 'begin')
+    await cluster.until(() => begin.mock.calls.length > 0)
+    expect((await restart()).state.map('flags').keys()).toEqual(['late', 'sale'])
+  })
+
   test('a cold start waits, names the cause, and then has the values', async () => {
     const { cluster, start, store } = await stored(1)
     await flagsAt(cluster, 'n1').set('sale', true)
@@ -318,6 +331,18 @@ describe('a job that ends behind a partition', () => {
       }
     },
   )
+
+  test('is not repeated either if its runner has ended another one there before', async () => {
+    const { cluster } = await stored(3)
+    const run = (name: string, key: string, ms: number) =>
+      cluster.node(name).once(key, () => new Promise<void>((done) => cluster.after(ms, done)), DAY)
+    await cluster.run(15_000)
+    void Promise.allSettled([run('n1', 'first', 3000), run('n1', 'second', 15_000)])
+    await cluster.run(1000)
+    cluster.partition(['n1'])
+    await cluster.run(60_000)
+    expect(await cluster.complete(run('n2', 'second', 0))).toEqual({ ran: false, by: 'n1' })
+  })
 })
 
 describe('the database', () => {
