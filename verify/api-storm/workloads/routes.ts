@@ -115,8 +115,10 @@ export const routes: MakeWorkload = (world, random) => {
         }
         checkChoice(world, offers, round, uneven)
       }
-      const allowed = world.plan.delayMs >= JITTER_DELAY_MS ? 1 : 0
-      for (const { call, what } of uneven.slice(allowed)) world.report('delivery', call, what)
+      // Each caller judges lateness by itself, so jitter excuses one round of each.
+      const excusable = new Set(world.plan.delayMs >= JITTER_DELAY_MS ? world.runs : [])
+      for (const { call, what } of uneven)
+        if (!excusable.delete(call.run)) world.report('delivery', call, what)
     },
   }
 }
