@@ -64,7 +64,7 @@ export function readsOf(parts: StateFacts<Uses>): StateReads {
     laggards: () => laggardsOf(parts),
     sweep: () => agreementViewOf(parts),
     slots: (place) => slotViews(parts, place),
-    isFetching: () => parts.state.pulls.size > 0,
+    isFetching: (isSource = () => true) => parts.state.pulls.sources.some(isSource),
     lacksRoom: () => store.lacksValues(parts.now),
     stats: () => statsOf(parts),
   }

@@ -64,9 +64,9 @@ export class Pulls {
   readonly #paused: string[] = []
   readonly #queuedByName = new Map<string, () => void>()
 
-  /** The number of running pulls. */
-  get size(): number {
-    return this.#pullByName.size
+  /** The members from which pulls are running. */
+  get sources(): readonly string[] {
+    return [...this.#pullByName.keys()]
   }
 
   /** Records a pull from a member. Returns false if one is running there, or too many in all. */

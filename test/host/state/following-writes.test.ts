@@ -237,6 +237,24 @@ describe('the next holder', () => {
     },
   )
 
+  test.each([
+    ['the lost holder', 'n1', 100],
+    ['a third member, after a kill', 'n2', 5500],
+  ])('gets its lock beside a broken path to %s', async (_, far, withinMs) => {
+    const { cluster, n1, n3, sleep } = await started(5)
+    const work = () => raise(n1).then(() => sleep(60_000))
+    n1.lock('tea', work, { leaseMs: 1000 }).catch(() => {})
+    await cluster.run(100)
+    cluster.cut('n3', far)
+    cluster.cut(far, 'n3')
+    n3.request(far, 'any').catch(() => {})
+    if (far === 'n1') cluster.partition(['n1'], { healMs: 1500 })
+    else cluster.kill('n1')
+    await cluster.run(20_000)
+    const reading = n3.lock('tea', () => priceAt(n3))
+    expect(await cluster.complete(reading, { withinMs })).toBe(1)
+  })
+
   test('that has waited for the job of another member reads its writes', async () => {
     const { cluster } = await started(5)
     async function migrate(node: Node) {

@@ -48,6 +48,7 @@ export interface TableHost extends Pick<NodeMessages, 'request' | 'onRequest'> {
   readonly paths: Pick<
     Paths,
     | 'check'
+    | 'broken'
     | 'faultOf'
     | 'isDoubted'
     | 'unlessDoubted'

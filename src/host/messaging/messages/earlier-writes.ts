@@ -134,9 +134,9 @@ export class EarlierWrites {
     return arrival
   }
 
-  /** Resolves with whether this node has fetched all that the living members held, in time. */
-  async catchUp(timeoutMs: Millis): Promise<boolean> {
-    const command = { kind: 'state-sync', peers: 'all', timeoutMs } as const
+  /** Resolves with whether this node has fetched all that the living members held, or so many of them, in time. */
+  async catchUp(timeoutMs: Millis, peers: number | 'all' = 'all'): Promise<boolean> {
+    const command = { kind: 'state-sync', peers, timeoutMs } as const
     const { synced, needed } = await this.#parts.commands.ask(command, 'synced')
     return synced >= needed
   }

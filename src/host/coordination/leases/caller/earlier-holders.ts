@@ -17,7 +17,7 @@ const PROMPT_MS = 250
 const WAIT_MS = 5000
 
 export interface EarlierHoldersParts {
-  readonly host: Pick<TableHost, 'clock' | 'roster'>
+  readonly host: Pick<TableHost, 'clock' | 'paths' | 'roster'>
   readonly traces: Traces
   readonly writes: EarlierWrites
 }
@@ -86,14 +86,23 @@ export class EarlierHolders {
 
   /** In a cluster without shared values, no holder waits for a silent member. */
   async #awaitLosses(losses: readonly Loss[]): Promise<boolean> {
-    const { writes } = this.#parts
+    const { host, writes } = this.#parts
     const { reads } = writes
     const isUnused = () => reads.stats().sharedKeys === 0 && reads.isFetching?.() !== true
     if (losses.length === 0) return true
     if (isUnused() && ((await writes.catchUp(PROMPT_MS)) || isUnused())) return true
-    if (await writes.catchUp(WAIT_MS)) return true
-    if (reads.isFetching?.() === true) return false
+    if (await writes.catchUp(WAIT_MS, this.#peersFor(losses))) return true
+    // The catch-up itself begins a pull from each silent member.
+    if (reads.isFetching?.((name) => !host.paths.isDoubted(name)) === true) return false
     for (const { name } of losses) writes.reportStale(name)
     return true
+  }
+
+  /** Two members have each resolved write of a living writer. So the one behind a broken path is not needed. */
+  #peersFor(losses: readonly Loss[]): number | 'all' {
+    const { paths, roster } = this.#parts.host
+    if (paths.broken().length !== 1 || !losses.every((loss) => this.#lives(loss))) return 'all'
+    const { isLeafAmongOthers, leaves, names } = roster
+    return (isLeafAmongOthers ? names.size : names.size + leaves.size - 1) - 1
   }
 }
