@@ -26,6 +26,8 @@ interface History {
   readonly gapsMsByRun: Map<Run, number[]>
   /** When a process first saw a name join. Members of the initial cluster have no entry for each other. */
   readonly metMsByPair: Map<string, number>
+  /** A burst has more events than may wait for a listener under tiny limits. */
+  readonly inBursts: Set<Call<unknown>>
 }
 
 export const events: MakeWorkload = (world, random) => {
@@ -34,6 +36,7 @@ export const events: MakeWorkload = (world, random) => {
     arrivals: new Arrivals(world),
     gapsMsByRun: new Map(),
     metMsByPair: new Map(),
+    inBursts: new Set(),
   }
   const { arrivals, gapsMsByRun, metMsByPair } = history
   /** Each event, with the processes that were in one cluster with its author by then. */
@@ -70,6 +73,7 @@ export const events: MakeWorkload = (world, random) => {
           run.node.broadcast('e', textOf(id, size + 4 * left)),
         )
         sent.push({ call, audience })
+        if (isBurst) history.inBursts.add(call)
       }
     },
     check() {
@@ -104,7 +108,8 @@ function checkEvent(history: History, call: Call<unknown>, run: Run, isAudience:
   const { world, arrivals } = history
   const arrivedMs = arrivals.timeOf(call, run)
   const isLarge = call.what === 'large broadcast'
-  const mayOverflow = isLarge && world.plan.hasTinyLimits && call.atMs < world.recoveredMs
+  const isHeavy = history.inBursts.has(call) || (isLarge && call.atMs < world.recoveredMs)
+  const mayOverflow = isHeavy && world.plan.hasTinyLimits
   const isDue =
     !mayOverflow &&
     run.stopMs === NEVER &&
