@@ -26,8 +26,8 @@ interface History {
   readonly gapsMsByRun: Map<Run, number[]>
   /** When a process first saw a name join. Members of the initial cluster have no entry for each other. */
   readonly metMsByPair: Map<string, number>
-  /** A burst has more events than may wait for a listener under tiny limits. */
-  readonly inBursts: Set<Call<unknown>>
+  /** The gaps for events that had no room to wait for their listeners. Only tiny limits may cause them. */
+  readonly drops: { readonly run: Run; readonly atMs: number }[]
 }
 
 export const events: MakeWorkload = (world, random) => {
@@ -36,7 +36,7 @@ export const events: MakeWorkload = (world, random) => {
     arrivals: new Arrivals(world),
     gapsMsByRun: new Map(),
     metMsByPair: new Map(),
-    inBursts: new Set(),
+    drops: [],
   }
   const { arrivals, gapsMsByRun, metMsByPair } = history
   /** Each event, with the processes that were in one cluster with its author by then. */
@@ -53,8 +53,12 @@ export const events: MakeWorkload = (world, random) => {
         const pair = `${run.id} ${member.name}`
         if (!rejoin && !metMsByPair.has(pair)) metMsByPair.set(pair, world.nowMs)
       })
+      let dropped = 0
       run.node.on('gap', ({ topics }) => {
         if (topics !== undefined) return
+        const total = world.plan.hasTinyLimits ? (run.node.metrics().events_dropped_total ?? 0) : 0
+        if (total > dropped) history.drops.push({ run, atMs: world.nowMs })
+        dropped = total
         gapsMsByRun.set(run, [...(gapsMsByRun.get(run) ?? []), world.nowMs])
         world.count('gap in events')
       })
@@ -73,7 +77,6 @@ export const events: MakeWorkload = (world, random) => {
           run.node.broadcast('e', textOf(id, size + 4 * left)),
         )
         sent.push({ call, audience })
-        if (isBurst) history.inBursts.add(call)
       }
     },
     check() {
@@ -108,8 +111,7 @@ function checkEvent(history: History, call: Call<unknown>, run: Run, isAudience:
   const { world, arrivals } = history
   const arrivedMs = arrivals.timeOf(call, run)
   const isLarge = call.what === 'large broadcast'
-  const isHeavy = history.inBursts.has(call) || (isLarge && call.atMs < world.recoveredMs)
-  const mayOverflow = isHeavy && world.plan.hasTinyLimits
+  const mayOverflow = isLarge && world.plan.hasTinyLimits && call.atMs < world.recoveredMs
   const isDue =
     !mayOverflow &&
     run.stopMs === NEVER &&
@@ -117,9 +119,15 @@ function checkEvent(history: History, call: Call<unknown>, run: Run, isAudience:
     world.mustReach(call, run, 'event arrives')
   if (arrivedMs < NEVER) {
     if (isDue) checkArrival(world, call, run, arrivedMs)
-  } else if (isDue)
+  } else if (isDue && !mayBeDropped(history, call, run))
     world.report('recovers', call, `does not reach ${run.id}: ${call.error?.message}`)
   else checkMiss(history, call, run, isAudience)
+}
+
+/** Whether the listeners' queue was full when the event was due. A burst fills it, or one long turn of the receiver. */
+function mayBeDropped({ drops, world }: History, { atMs }: Call<unknown>, run: Run): boolean {
+  const untilMs = atMs + ARRIVES_MS + world.slackMs
+  return drops.some((drop) => drop.run === run && drop.atMs >= atMs && drop.atMs <= untilMs)
 }
 
 function checkArrival(world: World, call: Call<unknown>, run: Run, arrivedMs: number): void {
