@@ -33,6 +33,8 @@ export interface Truth {
   }[]
 }
 
+type Tick = Truth['ticks'][number]
+
 export interface Read {
   readonly call: Call<JobHistory | undefined>
   readonly clockOffsetMs: number
@@ -222,7 +224,10 @@ class Answer {
       this.#job.takeOver
         ? run.stopMs <= settledMs && run.exitMs >= sinceMs
         : ticks.some((tick) => tick.run === run && run.stopMs <= tick.atMs + this.#reportMs)
-    if (idle.some(mayHaveWon)) return true
+    // A clock that jumps ahead looks like a suspended machine, and ends the lease.
+    const meetsJump = ({ run: { name, skewedMs = NEVER, clockOffsetMs }, atMs }: Tick) =>
+      name === member && clockOffsetMs > 0 && skewedMs >= atMs && skewedMs <= atMs + this.#reportMs
+    if (idle.some(mayHaveWon) || ticks.some(meetsJump)) return true
     const hasBegun = idle.length < namesakes.length
     return !hasBegun && this.#maySeemSilent(sinceMs, this.#job.takeOver ? NEVER : sinceMs)
   }
