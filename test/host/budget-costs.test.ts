@@ -13,8 +13,8 @@ import { simCluster } from '../../src/testing/index.ts'
 import { useBudget } from './budget-rig.ts'
 import { TABLES, type Usage } from './budget-tables.ts'
 
-/** Without these, V8 compiles on other threads and drops old code, so the heap depends on the machine's load. */
-const REPEATABLE = ['--single-threaded', '--no-flush-bytecode']
+/** Without these, V8 compiles on other threads and at first use, and drops old code. So the heap would depend on load and timing. */
+const REPEATABLE = ['--single-threaded', '--no-lazy', '--no-flush-bytecode']
 /** Their full cost would refuse entries that a small heap holds. */
 const COUNTED_LOW = ['subscriptions', 'hanging scheduled runs']
 const folder = mkdtempSync(join(tmpdir(), 'hearsay-budget-'))
