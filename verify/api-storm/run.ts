@@ -106,6 +106,9 @@ async function recover(world: World): Promise<void> {
   }
   await cluster.run(restMs / 2)
   if (world.calls.some(isOpen)) await cluster.run(restMs / 2)
+  // Busy members may still be reading one count after the other.
+  const isNew = ({ atMs }: Call<unknown>) => atMs > world.nowMs - restMs / 2
+  while (world.calls.filter(isOpen).some(isNew)) await cluster.run(restMs / 2)
 }
 
 /** Waits until the name no longer lists the hosts that are lost for good. With fixed seeds, it removes them as an operator. */
