@@ -89,7 +89,9 @@ export class OwnNameConflict {
   /** Whether most members, and enough of them, have our name at our address. */
   isOurs(others: number): boolean {
     const { ayes, noes } = this.#count()
-    return ayes > noes && ayes >= Math.min(WORDS_ENOUGH, others)
+    // A lost host counts among the others until it has failed, and never answers.
+    const isUndisputed = noes === 0 && this.silentRounds >= ROUNDS_ENOUGH
+    return ayes > noes && (isUndisputed || ayes >= Math.min(WORDS_ENOUGH, others))
   }
 
   /** Whether most members have our name at the other address; `isFirst` decides a tie. */
