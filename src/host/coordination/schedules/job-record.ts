@@ -153,7 +153,8 @@ export function hasGained(before: JobRecord, after: JobRecord): boolean {
 /** Without tokens, only starts within `NOTE_MS` are one run: a member can run a planned time again once its key has expired. */
 function isSameRun(one: Run, other: Run): boolean {
   if (one.plannedMs !== other.plannedMs) return false
-  if (one.member !== other.member || one.attempt !== other.attempt) return false
+  if (one.member !== other.member) return false
+  if (one.attempt !== other.attempt) return lacksCount(one) || lacksCount(other)
   if (one.token !== undefined && other.token !== undefined) return one.token === other.token
   return isEstimated(one) || isEstimated(other) || Math.abs(one.startMs - other.startMs) < NOTE_MS
 }
@@ -161,10 +162,11 @@ function isSameRun(one: Run, other: Run): boolean {
 function mergedRun(known: Run, run: Run): Run {
   const further = STATE_BY_RESULT[run.result] > STATE_BY_RESULT[known.result] ? run : known
   const measured = [known, run].filter((one) => !isEstimated(one))
-  if (measured.length === 0) return known
+  const attempt = Math.max(known.attempt, run.attempt)
+  if (measured.length === 0) return { ...known, attempt }
   const startMs = Math.min(...measured.map((one) => one.startMs))
   const forMs = Math.max(...measured.map((one) => one.forMs ?? 0))
-  return { ...further, startMs, forMs, token: known.token ?? run.token }
+  return { ...further, attempt, startMs, forMs, token: known.token ?? run.token }
 }
 
 /**
@@ -200,6 +202,9 @@ function isSilent({ result, startMs, forMs = 0 }: Run, nowMs: Millis): boolean {
 
 /** Only the loss of this run was reported, by a member that does not know when it began. */
 const isEstimated = (run: Run): boolean => run.forMs === undefined
+
+/** The member that reported this loss found no start in the note, whose replicas may all be behind a partition. */
+const lacksCount = (run: Run): boolean => isEstimated(run) && run.attempt === 0
 
 const lost = (run: Run): Run => ({ ...run, result: 'lost' })
 

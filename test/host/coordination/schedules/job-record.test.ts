@@ -67,6 +67,18 @@ test('late and repeated copies give the same history in each order', () => {
   }
 })
 
+test('the end of a run corrects a loss that was reported without the count of its starts', () => {
+  const copies = [
+    recordWith(20_000, 'started', { attempt: 1, token: 7 }),
+    recordWith(20_000, 'lost', { attempt: 0, forMs: undefined }),
+    recordWith(20_000, 'succeeded', { attempt: 1, token: 7, forMs: 70 }),
+  ]
+  for (const order of ordersOf(copies)) {
+    const { runs } = order.reduce((known, copy) => merged(known, copy, NOW_MS))
+    expect(runs).toMatchObject([{ attempt: 1, result: 'succeeded' }])
+  }
+})
+
 /** Merges copies as they arrive from other members. */
 function historyAfter(copies: readonly JobRecord[]) {
   const sent = (record: JobRecord) => readRecord(writeRecord(record, NOW_MS), NOW_MS)
