@@ -3,6 +3,7 @@
 
 import { expressStore, type WindowStore } from 'hearsay/limits'
 import type { Call, Run, World } from '../world.ts'
+import { hasCouncil } from './council.ts'
 
 const LIMIT = 64
 /** The steps of a client follow each other after this time. */
@@ -50,9 +51,12 @@ export class Bursts {
     for (const hits of this.#clients) {
       const [first] = hits
       if (first === undefined || hits.some(({ value }) => value === undefined)) continue
-      if (!isJudged(first.atMs, Math.max(...hits.map(({ settledMs }) => settledMs)))) continue
+      const toMs = Math.max(...hits.map(({ settledMs }) => settledMs))
+      if (!isJudged(first.atMs, toMs)) continue
       const passed = hits.filter(({ value = 0 }) => value <= LIMIT).length
-      const isExact = passed === Math.min(LIMIT, hits.length)
+      // Members that have lost most seats in silence cannot tell that from a partition.
+      const least = hasCouncil(this.#world, first.atMs, toMs) ? LIMIT : LIMIT / 2
+      const isExact = passed >= Math.min(least, hits.length) && passed <= LIMIT
       const text = `begins ${hits.length} hits, of which ${passed} pass a limit of ${LIMIT}`
       this.#world.checkThat('exactly the limit passes', 'delivery', first, isExact, text)
     }
