@@ -84,6 +84,8 @@ export const TASKS: Readonly<Record<string, Task>> = {
   'locks-by-1-caller': locks(({ sender }, ms) => sender.ask('lockFreeKeys', 1, ms)),
 }
 
+const REPORTED_WITHIN_MS = 5000
+
 /** Throws unless each hit was counted once. */
 async function hits(group: Group, ms: number): Promise<Figures> {
   const round = randomUUID().slice(0, 8)
@@ -92,7 +94,11 @@ async function hits(group: Group, ms: number): Promise<Figures> {
     made = await group.sum((worker) => worker.ask('hit', round, ms))
     return made
   })(group, ms)
-  const counted = await group.sender.ask('countHits', round)
+  // Hits that have passed within a share may still be on their way to their owners.
+  const untilMs = performance.now() + REPORTED_WITHIN_MS
+  let counted: number
+  do counted = await group.sender.ask('countHits', round)
+  while (counted < made && performance.now() < untilMs)
   if (counted !== made) throw new Error(`${made} hits, but ${counted} were counted`)
   return figures
 }
