@@ -86,7 +86,7 @@ export function admitStored(parts: LocalParts<Uses>, delta: Delta): Feed | undef
   }
   if (latest !== undefined) state.clock.observe(latest)
   if (!isOurs) state.receivedStampMs = Math.max(state.receivedStampMs, latest?.ms ?? 0)
-  react(parts, admission.change)
+  react(parts, admission.change, true)
   return admission.change.feed
 }
 

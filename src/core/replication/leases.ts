@@ -9,6 +9,9 @@
 // A returned member must confirm its generation, since another process may have taken the name. Its
 // writes up to that answer must be here as well, or leases that it ended meanwhile would reappear.
 // Only a member that this node cannot reach is believed without an answer, after a wait.
+//
+// A run that is new to this node must be confirmed too if it comes from a disk, or from a member that
+// hides it. A living member of its name may be the next process, whose feed is not here yet.
 
 import { DEPARTED_KEPT_MS } from '../kernel/tables/departed.ts'
 import type { Feed } from '../state/feed-index.ts'
@@ -30,11 +33,13 @@ export type LeaseVerdict = readonly [run: LeaseRun, hidden: Hidden | undefined]
 export function bindLease(
   parts: StateFacts<'held' | 'own'>,
   { lattice, slotKey, joined }: SlotRow,
+  isUnconfirmed: boolean,
 ): boolean {
   const isRegister = lattice === 'register' && joined !== undefined
   const holder = isRegister ? leaseHolder(joined) : undefined
   const run = parts.state.leases.bind(slotKey, holder, parts.now)
   if (run !== undefined) {
+    if (isUnconfirmed) run.hidden = 'returned'
     run.hidden = whyHidden(parts, run)
     run.wasShown = run.hidden === undefined
     run.reportsLeft = run.wasShown ? 0 : REPORTS

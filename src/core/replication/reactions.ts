@@ -27,15 +27,15 @@ import { expectExpiry, expectSpread, expectSync, expectTask, FORGET_EVERY_MS } f
 
 type Uses = 'held' | 'own' | 'time' | 'gc' | 'push' | 'sync' | 'stats'
 
-/** Reacts to any change of a feed, received or written. */
-export function react(parts: LocalParts<Uses>, change: Change): void {
+/** Reacts to any change of a feed, received or written. `isUnconfirmed`: its writer may have ended. */
+export function react(parts: LocalParts<Uses>, change: Change, isUnconfirmed = false): void {
   const { feed, keys } = change
   const { name: node, generation, channel } = feed
   parts.state.differedMs = parts.now
   if (channel === SHARED_CHANNEL) {
     parts.state.disk?.copies.note(feed, keys)
     traceSlots(parts, change)
-    reportRows(parts, parts.state.slots.follow(feed.key, keys, parts.now))
+    reportRows(parts, parts.state.slots.follow(feed.key, keys, parts.now), isUnconfirmed)
     if (endsOlderLeases(parts, feed) || hasCaughtUp(parts, feed)) updateLeases(parts, node)
     expectTask(parts, 'forget', parts.now + FORGET_EVERY_MS)
   } else if (keys.length > 0) notify(parts, { kind: 'state', node, generation, changes: keys })
@@ -47,14 +47,14 @@ export function react(parts: LocalParts<Uses>, change: Change): void {
 export function reactToDelta(
   parts: LocalParts<Uses>,
   change: Change,
-  { channel, entries }: Delta,
+  { channel, entries, hidesLeases }: Delta,
 ): void {
   const { disk, newlyCompacted } = parts.state
   if (isCompacted(change.feed.name) && change.keys.length > 0) newlyCompacted.add(change.feed)
   // Feeds from files of format 1 may withdraw slots. Readers see no change if this node never held them.
   const isWithdrawn = ({ kind }: StateEntry) => kind !== 'set'
   if (channel === SHARED_CHANNEL) disk?.copies.note(change.feed, entries.filter(isWithdrawn))
-  react(parts, change)
+  react(parts, change, hidesLeases)
   expectSync(parts)
 }
 
@@ -103,13 +103,18 @@ export function reactToWrite(
 }
 
 /** Reports shared keys that read differently now. */
-export function reportRows(parts: LocalParts<Uses>, rows: readonly RowChange[]): void {
+export function reportRows(
+  parts: LocalParts<Uses>,
+  rows: readonly RowChange[],
+  isUnconfirmed = false,
+): void {
   const changes: SharedChange[] = []
   for (const change of rows) {
     const { row } = change
     const wasHidden = parts.state.leases.isHidden(row.slotKey)
     watchEnd(parts, change)
-    if (bindLease(parts, row)) expectTask(parts, 'leases', parts.state.leases.due.next)
+    if (bindLease(parts, row, isUnconfirmed))
+      expectTask(parts, 'leases', parts.state.leases.due.next)
     if (isEndedLease(parts, row)) parts.state.slots.unsettle(row.slotKey, parts.now)
     const seen = changeForReaders(parts, change, wasHidden)
     if (seen !== undefined) changes.push(seen)

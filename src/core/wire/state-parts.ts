@@ -80,6 +80,8 @@ export interface Delta extends VersionRange {
   readonly entries: readonly StateEntry[]
   /** Since this day, counted from 1970, the feed has no entries and its writer is gone. */
   readonly emptyDay?: number | undefined
+  /** The sender hides the leases of this feed, so its writer may have ended. */
+  readonly hidesLeases?: boolean
 }
 
 /** How far a member holds a feed. */
@@ -102,6 +104,7 @@ const KINDS: readonly EntryKind[] = ['set', 'deleted', 'expired']
 const HAS_TTL = 4
 const IS_WHOLE = 1
 const HAS_EMPTY_DAY = 2
+const HIDES_LEASES = 4
 
 /** Encodes one delta; several may follow each other. */
 export function encodeDelta(delta: Delta): Uint8Array {
@@ -110,7 +113,8 @@ export function encodeDelta(delta: Delta): Uint8Array {
   writeName(writer, delta.name)
   writeVarint(writer, delta.generation)
   writeVarint(writer, delta.channel)
-  writer.u8((delta.whole ? IS_WHOLE : 0) + (emptyDay === undefined ? 0 : HAS_EMPTY_DAY))
+  const flags = (delta.whole ? IS_WHOLE : 0) + (delta.hidesLeases === true ? HIDES_LEASES : 0)
+  writer.u8(flags + (emptyDay === undefined ? 0 : HAS_EMPTY_DAY))
   if (emptyDay !== undefined) writeVarint(writer, emptyDay)
   writeVarint(writer, delta.gcVersion)
   writeRange(writer, delta, 0)
@@ -166,7 +170,8 @@ export function readDelta(reader: ByteReader): Delta {
   const isValid = whole ? above === 0 && gcVersion <= upTo : gcVersion <= above
   if (!isValid) reader.fail('form')
   const delta = { name, generation, channel, whole, gcVersion, above, upTo, aboveGaps, entries }
-  if (emptyDay === undefined) return delta
+  if (emptyDay === undefined)
+    return (flags & HIDES_LEASES) === 0 ? delta : { ...delta, hidesLeases: true }
   if (entries.length > 0) reader.fail('form')
   return { ...delta, emptyDay }
 }

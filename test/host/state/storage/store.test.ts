@@ -28,7 +28,7 @@ async function stored(nodes: number, state: Pick<StateOptions, 'durability'> = {
     await cluster.complete(node.ready())
     return node
   }
-  return { cluster, restart, start, store }
+  return { cluster, options, restart, start, store }
 }
 
 /** From now on, each write takes this time. */
@@ -72,6 +72,47 @@ describe('after a full stop', () => {
       expect((await restart()).state.map('flags').keys()).toEqual(names)
     },
   )
+
+  test.each([0, 5, 20])(
+    'members that start under their old names, %i ms apart, never show the presence of the killed ones',
+    async (gapMs) => {
+      const { cluster, options, store } = await stored(4)
+      const { names } = cluster
+      for (const node of cluster.nodes) node.presence('lobby').track(`old ${node.name}`, {})
+      await cluster.run(3000)
+      for (const name of names) cluster.kill(name)
+      const { read } = store
+      store.read = (...given) =>
+        new Promise((done) => cluster.after(30, () => done(read(...given))))
+      const joined: string[] = []
+      for (const name of names) {
+        const lobby = cluster.start(name, options).presence('lobby')
+        lobby.onChange(({ joins }) => joined.push(...joins.map(({ user }) => user)))
+        lobby.track('new', {})
+        await cluster.run(gapMs)
+      }
+      await cluster.run(3000)
+      expect(new Set(joined)).toEqual(new Set(['new']))
+      for (const node of cluster.nodes)
+        expect(node.presence('lobby').list()[0]?.connections).toHaveLength(4)
+    },
+  )
+
+  test('a member that gets the stored state from another one does not show that presence either', async () => {
+    const { cluster, options } = await stored(5)
+    cluster.node('n4').presence('lobby').track('old', {})
+    await cluster.run(3000)
+    for (const name of cluster.names) cluster.kill(name)
+    for (const name of ['n1', 'n2', 'n3']) await cluster.add(name, options)
+    cluster.start('n4', options)
+    // The new process becomes a member, but does not begin its feed yet.
+    while (cluster.node('n1').members().length < 4) await cluster.run(0.1)
+    cluster.freeze('n4', 2000)
+    const onChange = vi.fn()
+    cluster.start('n5', options).presence('lobby').onChange(onChange)
+    await cluster.run(3000)
+    expect(onChange).not.toHaveBeenCalled()
+  })
 
   /** Each makes a call, and then shows at another node that it has lasted. */
   const CALLS: Record<string, [(node: Node) => Promise<unknown>, (node: Node) => unknown]> = {
