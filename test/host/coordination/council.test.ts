@@ -77,6 +77,18 @@ describe('the seats', () => {
     )
   })
 
+  test('hold up no leave of all members, also if the last ones have lost their quorum', async () => {
+    for (let seed = 1; seed <= 6; seed++) {
+      await using cluster = await quiet({ nodes: 4, seed })
+      await cluster.complete(cluster.node('n1').claim('sale', { ttlMs: 60_000 }))
+      await cluster.run(1000)
+      for (const name of ['n1', 'n2']) cluster.busy(name, 30)
+      const startMs = cluster.nowMs
+      await cluster.complete(Promise.all(cluster.nodes.map((node) => node.leave())))
+      expect(cluster.nowMs - startMs).toBeLessThan(1500)
+    }
+  })
+
   test('carry more keys than fit into one message through the replacement of all members', async () => {
     await using cluster = await quiet({ nodes: 3 })
     const keys = Array.from({ length: 4500 }, (_, at) => `order ${at}`)

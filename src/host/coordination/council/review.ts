@@ -29,7 +29,7 @@ export interface ReviewOptions {
 
 export type Finding =
   | { readonly kind: 'chosen'; readonly term: Term; readonly polled: Answers }
-  /** The term has its quorum, and stays. */
+  /** The term stays: it has its quorum, or all members leave and none can take a seat. */
   | { readonly kind: 'sound' }
   | { readonly kind: 'failed'; readonly obstacle?: Obstacle }
 
@@ -118,7 +118,7 @@ async function found(
     [...polled].every(([name, { process }]) => agreed.get(name)?.process === process) &&
     openTerms(standings.values()).every(({ id }) => judged.has(id))
   const seats = nextSeats(parts, polled, listed)
-  if (seats.length === 0) return { kind: 'failed' }
+  if (seats.length === 0) return { kind: 'sound' }
   return await propose(parts, { seats, polled, consents, origin: undefined })
 }
 
