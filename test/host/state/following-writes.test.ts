@@ -108,7 +108,7 @@ describe('the receiver of a message', () => {
   })
 
   test('is as quick beside a hot counter of the sender, and beside a paused member', async () => {
-    const { cluster, n1, n2 } = await started(12)
+    const { cluster, n1, n2 } = await started(23)
     n2.onRequest('ping', () => '')
     async function timeOfRequests() {
       const fromMs = cluster.nowMs
@@ -253,6 +253,17 @@ describe('the next holder', () => {
     await cluster.run(20_000)
     const reading = n3.lock('tea', () => priceAt(n3))
     expect(await cluster.complete(reading, { withinMs })).toBe(1)
+  })
+
+  test('does not wait until a lost holder is declared failed', async () => {
+    const { cluster, n3, sleep } = await started(23)
+    const holder = cluster.node('n12')
+    const work = () => raise(holder).then(() => sleep(60_000))
+    holder.lock('tea', work, { leaseMs: 3000 }).catch(() => {})
+    await cluster.run(200)
+    cluster.crash('n12')
+    const reading = n3.lock('tea', () => priceAt(n3))
+    expect(await cluster.complete(reading, { withinMs: 4000 })).toBe(1)
   })
 
   test('that has waited for the job of another member reads its writes', async () => {

@@ -98,10 +98,12 @@ export class EarlierHolders {
     return true
   }
 
-  /** Two members have each resolved write of a living writer. So the one behind a broken path is not needed. */
+  /** Two members have each resolved write of a living writer. So one is not needed: that behind a broken path, or the suspect writer. */
   #peersFor(losses: readonly Loss[]): number | 'all' {
     const { paths, roster } = this.#parts.host
-    if (paths.broken().length !== 1 || !losses.every((loss) => this.#lives(loss))) return 'all'
+    const isSuspect = ({ name }: Loss) => roster.view(name)?.status === 'suspect'
+    const isOneSilent = paths.broken().length === 1 || losses.some(isSuspect)
+    if (!isOneSilent || !losses.every((loss) => this.#lives(loss))) return 'all'
     const { isLeafAmongOthers, leaves, names } = roster
     return (isLeafAmongOthers ? names.size : names.size + leaves.size - 1) - 1
   }
