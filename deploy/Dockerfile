@@ -1,14 +1,14 @@
 # The hearsay agent: `docker build -f deploy/Dockerfile -t hearsay:0.11.0 .` in the root of a clone.
 # It runs as any user on a read-only root, and writes only to /tmp and its data folder.
 
-FROM node:24-slim AS build
+FROM node:26-slim AS build
 WORKDIR /src
 COPY . .
 RUN npm ci --ignore-scripts && npm pack --pack-destination /tmp
 WORKDIR /opt/hearsay
 RUN npm install --omit=dev /tmp/hearsay-*.tgz
 
-FROM node:24-slim
+FROM node:26-slim
 ENV NODE_ENV=production PATH=/opt/hearsay/node_modules/.bin:$PATH
 COPY --from=build /opt/hearsay /opt/hearsay
 # A new Docker volume takes the owner of this folder.

@@ -4,7 +4,7 @@
 
 import { existsSync } from 'node:fs'
 import { dirname } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { packageOf, readFiles, resolveImport, type TidyFile } from './tidy/files.ts'
 import { HOST_FOLDERS, layerOf, liesIn } from './tidy/layers.ts'
@@ -109,11 +109,16 @@ describe('time and random numbers', () => {
     expect(calls(/\bMath\.random\b/g, [], advice)).toEqual([])
   })
 
-  test('every property test has a seed', () => {
+  test('every property test has a seed', async () => {
     const setup = 'test/property-seed.ts'
-    expect(fc.sample(fc.nat())).toEqual(fc.sample(fc.nat()))
+    expect(await fc.sample(fc.nat())).toEqual(await fc.sample(fc.nat()))
     const advice = 'this drops the seed; pass the options to fc.assert'
     expect(calls(/\b(?:resetC|c)onfigureGlobal\(/g, [setup], advice)).toEqual([])
+  })
+
+  test('every property test is awaited', () => {
+    const advice = 'await it, since the test ends before its cases have run'
+    expect(calls(/(?<!await )\bfc\.assert\(/g, [], advice)).toEqual([])
   })
 
   test('time is an argument', () => {

@@ -1,4 +1,4 @@
-# Runs the commands of the README on each system, with each supported version of Node.js.
+# Runs the commands of the README on each system.
 name: README
 
 on:
@@ -20,7 +20,6 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-latest, macos-latest, windows-latest]
-        node: ['20.19', '22', '24', '26']
     runs-on: ${{ matrix.os }}
     timeout-minutes: 45
     steps:
@@ -29,7 +28,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
           cache: npm
       - run: npm ci
       # PowerShell can drop the two dashes, and the demonstration would then wait for Ctrl-C.

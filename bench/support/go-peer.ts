@@ -18,7 +18,7 @@ const MODULE = 'github.com/hashicorp/memberlist'
 export function buildGoPeer(newest: boolean): string {
   const go = findGo()
   if (go === undefined) {
-    throw new Error('Go is missing: apt-get install golang-go, or see https://go.dev/dl')
+    throw new Error('Go is missing: see https://go.dev/dl')
   }
   const folder = join(tmpdir(), `hearsay-bench-${newest ? 'newest' : 'debian'}`)
   mkdirSync(folder, { recursive: true })

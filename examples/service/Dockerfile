@@ -1,5 +1,5 @@
 # The image of the service. README.md in this folder has the steps.
-FROM node:24-slim
+FROM node:26-slim
 # The PATH is for `kubectl exec deploy/shop -- hearsay members`.
 ENV NODE_ENV=production HOST=0.0.0.0 PATH=/app/node_modules/.bin:$PATH
 WORKDIR /app

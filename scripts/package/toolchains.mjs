@@ -12,7 +12,7 @@ const TOOLS = [
   'jest@30.5.2',
   'ts-jest@29.4.15',
   'typescript@5.9.3',
-  '@types/node@20.19.43',
+  '@types/node@26.6.13',
 ]
 /** Every bundle of esbuild in the format `esm` needs this if it contains a package in CommonJS. */
 const BANNER =

@@ -155,7 +155,7 @@ export function isListed(
 function ancestorLines(): readonly string[] {
   const lines: string[] = []
   try {
-    for (let pid = process.ppid; pid > 0 && lines.length < ANCESTORS_MAX; ) {
+    for (let pid = process.ppid; pid > 0 && lines.length < ANCESTORS_MAX;) {
       lines.push(readFileSync(`/proc/${pid}/cmdline`, 'latin1'))
       pid = Number(/^PPid:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'latin1'))?.[1] ?? 0)
     }

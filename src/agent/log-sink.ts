@@ -118,7 +118,7 @@ export class LineSink implements LogSink {
   /** Retries until every byte is written, so that no line is cut; returns why it had to wait. */
   async #writeWhole(chunk: Uint8Array): Promise<string | undefined> {
     let reason: string | undefined
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       try {
         at += await this.#write(chunk.subarray(at))
         this.#failure = undefined

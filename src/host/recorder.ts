@@ -36,8 +36,8 @@ export function parseJson(line: string): unknown {
 }
 
 function wrap(value: unknown): unknown {
-  if (value instanceof Uint8Array) return { $bytes: hexOf(value) }
-  if (isAddress(value)) return { $address: [hexOf(value.ip), value.port] }
+  if (value instanceof Uint8Array) return { $bytes: value.toHex() }
+  if (isAddress(value)) return { $address: [value.ip.toHex(), value.port] }
   if (value instanceof Map) return { $map: [...value].map(wrap) }
   if (typeof value === 'bigint') return { $big: value.toString() }
   if (Array.isArray(value)) return value.map(wrap)
@@ -47,25 +47,11 @@ function wrap(value: unknown): unknown {
 
 function unwrap(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value
-  if ('$bytes' in value) return bytesOf(String(value.$bytes))
+  if ('$bytes' in value) return Uint8Array.fromHex(String(value.$bytes))
   if ('$big' in value) return BigInt(String(value.$big))
   if ('$map' in value && Array.isArray(value.$map)) return new Map(value.$map)
   if ('$address' in value && Array.isArray(value.$address)) {
-    return new Address(bytesOf(String(value.$address[0])), Number(value.$address[1]))
+    return new Address(Uint8Array.fromHex(String(value.$address[0])), Number(value.$address[1]))
   }
   return value
-}
-
-function hexOf(bytes: Uint8Array): string {
-  let text = ''
-  for (const byte of bytes) text += byte.toString(16).padStart(2, '0')
-  return text
-}
-
-function bytesOf(hex: string): Uint8Array {
-  const bytes = new Uint8Array(hex.length / 2)
-  for (let at = 0; at < bytes.length; at++) {
-    bytes[at] = Number.parseInt(hex.slice(at * 2, at * 2 + 2), 16)
-  }
-  return bytes
 }

@@ -40,6 +40,7 @@ import type { Plan } from './plan.ts'
 import { projectOf } from './project.ts'
 import { seedRefusal, withProtection } from './protected-mode.ts'
 import { seedResolver } from './resolve.ts'
+import { checkRuntime } from './runtime.ts'
 import { Tcp } from './tcp.ts'
 import { bindNodeTransport, DEFAULT_PORT } from './transport.ts'
 
@@ -72,6 +73,7 @@ export async function openNode(
   makeMachine: MakeMachine,
   extras: OpenExtras = {},
 ): Promise<Node> {
+  checkRuntime(process.versions)
   const plan = await withProtection(withOwnIdentity(readOptions(options), hostname()))
   throwIfAborted(plan.signal)
   const clock = realClock()

@@ -10,6 +10,7 @@
 import type dgram from 'node:dgram'
 import { BoundedMap } from '../core/base/bounded-map.ts'
 import { TokenBucket } from '../core/base/token-bucket.ts'
+import { isNodeJs } from './runtime.ts'
 
 export type BufferedSocket = Pick<
   dgram.Socket,
@@ -32,8 +33,7 @@ const HOSTS_MAX = 16_384
 
 /** Undefined where the system or the runtime has no such buffer to manage. */
 export function sendBufferOf(socket: BufferedSocket, now: () => number): SendBuffer | undefined {
-  if (process.platform !== 'linux' || 'bun' in process.versions || 'deno' in process.versions)
-    return undefined
+  if (process.platform !== 'linux' || !isNodeJs(process.versions)) return undefined
   try {
     return new SendBuffer(socket, now)
   } catch {

@@ -4,13 +4,14 @@
 
 import type net from 'node:net'
 import { nodeNet } from './builtins.ts'
+import { isNodeJs } from './runtime.ts'
 
 /** Takes bytes that are valid only during the call. */
 export type Read = (bytes: Uint8Array) => void
 
 const BUFFER_BYTES = 256 * 1024
 /** Bun and Deno have sockets of their own behind node:net. */
-const IS_NODE = !('bun' in process.versions || 'deno' in process.versions)
+const IS_NODE = isNodeJs(process.versions)
 
 /** All sockets share it: each read is handled before the next one begins. */
 let shared: Uint8Array | undefined
@@ -38,7 +39,7 @@ export function dial(host: string, port: number, read: Read): net.Socket {
  * node:cluster. Node does not document handles: if one looks different, the socket reads as usual.
  */
 export function readAccepted(
-  socket: net.Socket & { _handle?: { readonly useUserBuffer?: unknown } | null },
+  socket: net.Socket & { _handle?: (net.BoundSocket & { useUserBuffer?: unknown }) | null },
   read: Read,
 ): net.Socket {
   const handle = socket._handle

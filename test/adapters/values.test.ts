@@ -1,14 +1,14 @@
 // Values of adapters on the wire: JSON with bytes at any depth, and messages that are none.
 
 import { runInNewContext } from 'node:vm'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { packValue, unpackValue } from '../../src/adapters/values.ts'
 
 const there = (value: unknown) => unpackValue(packValue(value))
 
 describe('a value', () => {
-  test('arrives as it was, with bytes at any depth as buffers', () => {
+  test('arrives as it was, with bytes at any depth as buffers', async () => {
     const bytes = fc.uint8Array().map((array) => Buffer.from(array))
     const leaf = fc.oneof(fc.string(), fc.integer(), fc.boolean(), fc.constant(null), bytes)
     const { tree } = fc.letrec((tie) => ({
@@ -19,7 +19,7 @@ describe('a value', () => {
         fc.dictionary(fc.string(), tie('tree')),
       ),
     }))
-    fc.assert(fc.property(tree, (value) => void expect(there(value)).toEqual(value)))
+    await fc.assert(fc.property(tree, (value) => void expect(there(value)).toEqual(value)))
   })
 
   test('keeps bytes under names that objects have by themselves', () => {

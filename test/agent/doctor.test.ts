@@ -141,9 +141,8 @@ test('addresses of real interfaces count as reachable, those of bridges and tunn
 })
 
 test('an old Node is an error', () => {
-  expect(runtime('20.18.3').severity).toBe('error')
-  expect(runtime('20.19.0').severity).toBe('ok')
-  expect(runtime('24.1.0').severity).toBe('ok')
+  expect(runtime({ node: '24.11.0' }).severity).toBe('error')
+  expect(runtime({ node: '26.0.0' }).severity).toBe('ok')
 })
 
 test('a member whose full tags shorten its version is not called outdated', () => {

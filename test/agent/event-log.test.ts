@@ -70,7 +70,7 @@ test('an idle stream sends comments, and ends with the log', async () => {
     signal: new AbortController().signal,
     onEnd: () => ended.push('end'),
   })
-  const reader = stream.pipeThrough(new TextDecoderStream()).getReader()
+  const reader = (stream as ReadableStream).pipeThrough(new TextDecoderStream()).getReader()
   expect((await reader.read()).value).toMatch(/^retry: 2000\nid: \w+-0\n\n$/)
   const beat = expect.stringMatching(/^: still here\nid: \w+-0\n\n$/)
   expect((await reader.read()).value).toEqual(beat)
@@ -94,7 +94,7 @@ describe('a reader that loses its connection', () => {
       onEnd: () => undefined,
       ...options,
     })
-    const reader = stream.pipeThrough(new TextDecoderStream()).getReader()
+    const reader = (stream as ReadableStream).pipeThrough(new TextDecoderStream()).getReader()
     let said = ''
     while (!said.includes(until)) said += (await reader.read()).value
     await reader.cancel()

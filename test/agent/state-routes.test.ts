@@ -1,7 +1,7 @@
 // Tests the state routes over HTTP: values as JSON, text and bytes, names in paths, access, and
 // watches with resuming and gaps.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { valueFormOf } from '../../src/agent/http/accept.ts'
 import { type RunningAgent, startAmongOthers } from './support/running-agent.ts'
@@ -35,7 +35,7 @@ describe('a value', () => {
     const key = fc.string({ unit: 'grapheme', minLength: 1, maxLength: 20 })
     const named = key.filter((one) => one !== '.' && one !== '..')
     await fc.assert(
-      fc.asyncProperty(named, fc.uint8Array({ maxLength: 200 }), async (name, value) => {
+      fc.property(named, fc.uint8Array({ maxLength: 200 }), async (name, value) => {
         expect((await put(agent, name, value.slice())).status).toBe(200)
         const path = `own/keys/${encodeURIComponent(name)}`
         const answer = await get(agent, path, BYTES)
@@ -365,7 +365,7 @@ test('no path, query or body causes an internal error', async () => {
   const body = fc.oneof(odd, fc.constantFrom('{}', '{"by":9007199254740991}', '{"value":1}'))
   const request = fc.record({ place: places, parts, query, method, type, body })
   await fc.assert(
-    fc.asyncProperty(request, async (asked) => {
+    fc.property(request, async (asked) => {
       // Changes are rationed by this clock.
       agent.world.nowMs += 1000
       const search = new URLSearchParams(asked.query).toString()

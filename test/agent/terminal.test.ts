@@ -1,6 +1,6 @@
 // Tests the formatting of text, times and tables.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { fitted } from '../../src/agent/terminal/fit.ts'
 import { alignedLines, tabbedLines } from '../../src/agent/terminal/table.ts'
@@ -8,8 +8,8 @@ import { asTyped, jsonText, listed, visible, widthOf } from '../../src/agent/ter
 import { ageText, durationMs, durationText, measuredText } from '../../src/agent/terminal/time.ts'
 
 describe('text from other members', () => {
-  test('never reaches the terminal with control or invisible characters', () => {
-    fc.assert(
+  test('never reaches the terminal with control or invisible characters', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (text) => {
         expect(visible(text)).not.toMatch(/[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/u)
       }),
@@ -22,8 +22,8 @@ describe('text from other members', () => {
     expect(visible('plain Ünïcode 漢字')).toBe('plain Ünïcode 漢字')
   })
 
-  test('is unchanged in JSON', () => {
-    fc.assert(
+  test('is unchanged in JSON', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'grapheme' }), fc.string({ unit: 'binary' }), (a, b) => {
         const value = { [`k${a}`]: [b] }
         const text = jsonText(value, 2)
@@ -77,8 +77,8 @@ describe('durations', () => {
     },
   )
 
-  test('formatted durations can be parsed again', () => {
-    fc.assert(
+  test('formatted durations can be parsed again', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 864_000_000 }), (ms) => {
         expect(durationMs(durationText(ms))).toBe(ms)
       }),

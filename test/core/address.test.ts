@@ -1,6 +1,6 @@
 // Addresses: equal where they mean the same host, and written as ipaddr.js writes them.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import ipaddr from 'ipaddr.js'
 import { describe, expect, it } from 'vitest'
 import { Address, ipText, ipv4 } from '../../src/core/base/address.ts'
@@ -12,8 +12,8 @@ const ipv6 = fc
   .map(([ip, zero]) => ip.map((byte, i) => (zero[i >> 1] === true ? 0 : byte)))
 
 describe('an address', () => {
-  it('is formatted as in RFC 5952', () => {
-    fc.assert(
+  it('is formatted as in RFC 5952', async () => {
+    await fc.assert(
       fc.property(ipv6, (ip) => {
         const other = new ipaddr.IPv6([...ip])
         const text = ipText(ip)
@@ -24,8 +24,8 @@ describe('an address', () => {
     )
   })
 
-  it('returns its bytes and port', () => {
-    fc.assert(
+  it('returns its bytes and port', async () => {
+    await fc.assert(
       fc.property(fc.oneof(bytes(4), ipv6), fc.integer({ min: 0, max: 65_535 }), (ip, port) => {
         const address = new Address(ip, port)
         expect([...address.ip, address.port]).toEqual([...ip, port])
@@ -33,8 +33,8 @@ describe('an address', () => {
     )
   })
 
-  it('equals another exactly if host and port are the same', () => {
-    fc.assert(
+  it('equals another exactly if host and port are the same', async () => {
+    await fc.assert(
       fc.property(
         bytes(4),
         bytes(4),

@@ -1,6 +1,6 @@
 // The allowed networks: an address counts if one of them holds it, however many there are.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Network } from '../../src/core/contract/config.ts'
 import { networksTest } from '../../src/core/kernel/port/networks.ts'
@@ -17,9 +17,9 @@ function holds({ ip, prefixBits }: Network, address: Uint8Array): boolean {
   return ip.length === address.length && theirs.startsWith(ours.slice(0, prefixBits))
 }
 
-test('an address is allowed exactly if its leading bits are those of a network', () => {
+test('an address is allowed exactly if its leading bits are those of a network', async () => {
   const near = fc.record({ list: fc.array(network, { minLength: 1 }), bit: fc.nat(127) })
-  fc.assert(
+  await fc.assert(
     fc.property(near, ({ list, bit }) => {
       const isAllowed = networksTest(list)
       for (const { ip } of list) {

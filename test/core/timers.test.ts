@@ -1,6 +1,6 @@
 // Compares the timer heap with a sorted list: by time, then in the order of creation.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { Timers } from '../../src/core/base/timers.ts'
 
@@ -49,8 +49,8 @@ class Naive {
   }
 }
 
-it('timers are due in the same order as in a sorted list', () => {
-  fc.assert(
+it('timers are due in the same order as in a sorted list', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
       const timers = new Timers<string>()
       const naive = new Naive()

@@ -1,7 +1,7 @@
 // Tests the cached checksums of rows and of the whole member table: after any change they must
 // equal newly calculated ones.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Address } from '../../src/core/base/address.ts'
 import { Random } from '../../src/core/base/random.ts'
@@ -23,8 +23,8 @@ const word = fc.oneof(
   fc.record({ kind: fc.constant('forget'), node: names }),
 )
 
-test('the incremental checksum always equals that of the whole table', () => {
-  fc.assert(
+test('the incremental checksum always equals that of the whole table', async () => {
+  await fc.assert(
     fc.property(fc.boolean(), fc.array(word, { maxLength: 40 }), (strict, words) => {
       const { members, membership } = table(strict)
       const kept = new ViewChecksum(members)

@@ -84,7 +84,7 @@ test('examples have the types they claim', () => {
       allowJs: true,
       checkJs: true,
       types: ['node'],
-      lib: ['es2023', 'esnext.disposable'],
+      lib: ['es2026', 'esnext.disposable'],
       typeRoots: [join(root, 'node_modules', '@types')],
       paths: {
         hearsay: source('index.ts'),

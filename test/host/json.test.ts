@@ -1,15 +1,15 @@
 // JSON of shared values: a value is the same after writing and reading, or is rejected with the path
 // of the problem.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { exactJson } from '../../src/host/base/json.ts'
 
 const json = (value: unknown) => exactJson('value', value)
 
 describe('a value that JSON can represent', () => {
-  test('is the same after writing and reading', () => {
-    fc.assert(
+  test('is the same after writing and reading', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue({ maxDepth: 5 }), (value) => {
         expect(json(value)).toBe(JSON.stringify(value))
       }),

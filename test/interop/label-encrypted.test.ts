@@ -6,6 +6,6 @@ import { describeWith } from './support/missing.ts'
 
 const KEY = 'MTZieXRlaGVhcnNheWtleQ=='
 
-describeWith('go', 'apt-get install golang-go', 'with labels, encrypted', (go) => {
+describeWith('go', 'see https://go.dev/dl', 'with labels, encrypted', (go) => {
   labelSuite(go, 74, KEY)
 })

@@ -3,6 +3,6 @@
 import { labelSuite } from './support/label-suite.ts'
 import { describeWith } from './support/missing.ts'
 
-describeWith('go', 'apt-get install golang-go', 'with labels, in the clear', (go) => {
+describeWith('go', 'see https://go.dev/dl', 'with labels, in the clear', (go) => {
   labelSuite(go, 73)
 })

@@ -1,7 +1,7 @@
 // Addresses are read as Node reads them, although ipaddr.js takes more forms.
 
 import { isIPv6 } from 'node:net'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import ipaddr from 'ipaddr.js'
 import { expect, test } from 'vitest'
 import { parseIp } from '../../src/node/address-text.ts'
@@ -22,11 +22,11 @@ const group = fc.constantFrom(
 )
 const ipv6Text = fc.array(group, { minLength: 2, maxLength: 10 }).map((groups) => groups.join(':'))
 
-test('an IPv6 address is valid where Node takes it, and has the same bytes', () => {
+test('an IPv6 address is valid where Node takes it, and has the same bytes', async () => {
   const property = fc.property(fc.oneof(ipv6Text, fc.ipV6()), (text) => {
     expect(parseIp(text)).toEqual(isIPv6(text) ? bytesOf(text) : undefined)
   })
-  fc.assert(property, { numRuns: 5000 })
+  await fc.assert(property, { numRuns: 5000 })
 })
 
 /** By way of a URL, which writes all addresses in one form. */

@@ -28,7 +28,7 @@ async function newFile() {
 
 function pathsReport(fields: Partial<BigIntStats>): void {
   vi.mocked(stat).mockImplementation(async (...words) =>
-    Object.assign(await real.stat(...words), fields),
+    Object.assign((await real.stat(...words)) as BigIntStats, fields),
   )
 }
 

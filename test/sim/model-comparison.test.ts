@@ -1,7 +1,7 @@
 // The naive model agrees with the core: in scenarios, in storms, and on any sequence of statements
 // that fast-check thinks of, with hearsay's rules and with memberlist's. And it can disagree.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import {
   type Config,
@@ -68,7 +68,7 @@ function live(config: Config, happenings: readonly (Message | number)[]): void {
 const STRANGER = ipv4(192, 0, 2, 1, 7946)
 
 function tickUntil(machine: Machine, fromMs: number, untilMs: number): number {
-  for (let now = fromMs; machine.deadline <= untilMs; ) {
+  for (let now = fromMs; machine.deadline <= untilMs;) {
     now = Math.max(now, machine.deadline)
     machine.step(now, { kind: 'tick' })
   }
@@ -76,7 +76,7 @@ function tickUntil(machine: Machine, fromMs: number, untilMs: number): number {
 }
 
 describe('the core and the naive model agree', () => {
-  test.each([false, true])('on any sequence of statements, strict: %s', (strict) => {
+  test.each([false, true])('on any sequence of statements, strict: %s', async (strict) => {
     const config = makeConfig({
       name: 'me',
       advertise: ME,
@@ -84,7 +84,7 @@ describe('the core and the naive model agree', () => {
       trace: true,
       deadReclaimMs: 30_000,
     })
-    fc.assert(
+    await fc.assert(
       fc.property(events, (happenings) => live(config, happenings)),
       { numRuns: 300 },
     )

@@ -1,6 +1,6 @@
 // Tests the entry point `hearsay/state`: the check of merge functions, and the codecs.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { brokenMergeLaw, codecs } from '../../src/state/index.ts'
 
@@ -45,8 +45,8 @@ describe('a merge function that', () => {
   })
 })
 
-test('the codecs decode what they encoded', () => {
-  fc.assert(
+test('the codecs decode what they encoded', async () => {
+  await fc.assert(
     fc.property(
       fc.jsonValue(),
       fc.string({ unit: 'grapheme' }),

@@ -18,10 +18,9 @@ interface Run {
 const SCHEDULER = 'Scheduler'
 const PENDING = Symbol('pending')
 
-const { current, watched, running } = ofProcess('runs of Nest', () => ({
+const { current, watched } = ofProcess('runs of Nest', () => ({
   current: new AsyncLocalStorage<Run>(),
   watched: new WeakSet<object>(),
-  running: new Set<Run>(),
 }))
 
 /** The registry has a logger of the same class as the scheduler. Its lines stay as they are. */
@@ -53,7 +52,6 @@ export function fireWatched(job: object, fire: () => unknown) {
   const run: Run = { errors: [], callbacks: [] }
   const callbacks: unknown = Reflect.get(job, '_callbacks')
   if (Array.isArray(callbacks)) Reflect.set(job, '_callbacks', callbacks.map(watchCallback))
-  running.add(run)
   const fired = current.run(run, async () => fire())
   return { fired, errors: errorsOf(run, fired) }
 }
@@ -61,9 +59,6 @@ export function fireWatched(job: object, fire: () => unknown) {
 async function errorsOf(run: Run, fired: Promise<unknown>): Promise<readonly unknown[]> {
   await Promise.allSettled([fired])
   const results = await Promise.allSettled(run.callbacks)
-  running.delete(run)
-  // Before Node.js 24, an enabled storage slows each promise of the process.
-  if (running.size === 0) current.disable()
   const rejections = results.flatMap((one) => (one.status === 'rejected' ? [one.reason] : []))
   return [...run.errors, ...((await run.caught) ?? []), ...rejections]
 }

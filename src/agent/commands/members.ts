@@ -170,7 +170,7 @@ async function watch(wanted: Wanted, client: AgentClient, context: CommandContex
   const isScreen = print.isWatched && !print.isJson
   const until = context.untilTimeout()
   const items = await client.events([], until)
-  for (let next = items.next(); ; ) {
+  for (let next = items.next(); ;) {
     await show(wanted, client, context)
     // On a terminal, refresh every second, since the ages change without events.
     const tick = isScreen

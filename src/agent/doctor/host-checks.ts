@@ -5,6 +5,7 @@ import { accessSync, constants, existsSync, readFileSync, statSync } from 'node:
 import { INNER_PENALTY, penaltyOf, rankAddresses } from '../../node/choose-address.ts'
 import { nearestFolder } from '../../node/folders.ts'
 import { type MachineAddress, machineAddresses } from '../../node/interfaces.ts'
+import { isTooOld, NODE_MIN } from '../../node/runtime.ts'
 import { codeOf, reasonOf } from '../contract.ts'
 import type { Finding } from '../http/shapes.ts'
 import { tcpBindError, udpBindError } from '../port-check.ts'
@@ -24,7 +25,7 @@ const BUFFER_BYTES_ENOUGH = 4_194_304
 /** Returns all findings about this machine. */
 export async function checkHost(host: HostToCheck): Promise<readonly Finding[]> {
   return [
-    runtime(process.versions.node),
+    runtime(process.versions),
     interfaces(),
     ...receiveBuffers(host.platform),
     ...stateFolderMode(host),
@@ -32,11 +33,9 @@ export async function checkHost(host: HostToCheck): Promise<readonly Finding[]> 
   ]
 }
 
-/** Node must be 20.19 or later. */
-export function runtime(version: string): Finding {
-  const [major = 0, minor = 0] = version.split('.').map(Number)
-  if (major > 20 || (major === 20 && minor >= 19)) return good('node', `Node ${version}`)
-  return broken('node', `Node ${version} is too old`, 'install Node 20.19 or later')
+export function runtime(versions: Parameters<typeof isTooOld>[0]): Finding {
+  if (!isTooOld(versions)) return good('node', `Node ${versions.node}`)
+  return broken('node', `Node ${versions.node} is too old`, `install Node ${NODE_MIN} or later`)
 }
 
 /** Checks whether other machines are likely to reach this one. */

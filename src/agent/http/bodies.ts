@@ -42,7 +42,7 @@ export async function readNoBody(request: Request): Promise<Reading<unknown>> {
 /** Reads a query. Refuses unknown and repeated parameters, which would be ignored otherwise. */
 export function readQuery(
   schema: Route['query'],
-  query: Readonly<Record<string, readonly string[]>>,
+  query: Readonly<Record<string, readonly string[] | undefined>>,
 ): Reading<unknown> {
   const known = Object.keys(schema.entries)
   const unknown = Object.keys(query).find((name) => !known.includes(name))
@@ -52,11 +52,11 @@ export function readQuery(
     const name = JSON.stringify(unknown.slice(0, 60))
     return no(refuse(400, 'bad-request', `unknown parameter ${name}; ${help}`))
   }
-  const [twice] = Object.entries(query).find(([, values]) => values.length > 1) ?? []
+  const [twice] = Object.entries(query).find(([, values = []]) => values.length > 1) ?? []
   if (twice !== undefined) {
     return no(refuse(400, 'bad-request', `${twice} is given more than once; give it once`))
   }
-  const single = Object.entries(query).map(([name, [value]]) => [name, value])
+  const single = Object.entries(query).map(([name, values]) => [name, values?.[0]])
   return checked<unknown>(schema, Object.fromEntries(single))
 }
 

@@ -19,7 +19,7 @@ export function readThrottled(
   // Bun parses each connection natively, whatever the listeners do. A gate would add a second parser,
   // and each request would run twice.
   if (process.versions.bun !== undefined) return
-  const serve = server.listeners('connection')
+  const serve = server.listeners('connection') as ((socket: Duplex) => void)[]
   server.removeAllListeners('connection')
   server.on('connection', (socket: Socket) => {
     const gated = new GatedSocket(socket, throttle)
@@ -37,7 +37,7 @@ export class GatedSocket extends Duplex {
   constructor(socket: Socket, throttle: Throttle) {
     super({ allowHalfOpen: true })
     this.#socket = socket
-    socket.on('data', (part) => {
+    socket.on('data', (part: Buffer) => {
       if (this.#isDismissed) return
       this.#isWaiting = true
       socket.pause()

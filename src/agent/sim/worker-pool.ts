@@ -53,7 +53,7 @@ export function threadPool(url: URL, size: number): WorkerPool {
 
 interface Waiting {
   readonly resolve: (output: never) => void
-  readonly reject: (error: Error) => void
+  readonly reject: (error: unknown) => void
 }
 
 class Thread {
@@ -99,7 +99,7 @@ class Thread {
     else waiting?.reject(answer.error)
   }
 
-  #failAll(error: Error): void {
+  #failAll(error: unknown): void {
     for (const { reject } of this.#waitingById.values()) reject(error)
     this.#waitingById.clear()
   }

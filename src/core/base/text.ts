@@ -1,7 +1,7 @@
 // Converts between text and UTF-8. `TextDecoder` decodes. The encoder is our own, because it writes the
 // short names in each packet several times faster than `TextEncoder`.
 
-/** Node.js and browsers both have it, but the types of ES2023 do not. */
+/** Node.js and browsers both have it, but the types of ES2026 do not. */
 declare const TextDecoder: new (
   encoding: 'utf-8',
   options: { readonly fatal: boolean; readonly ignoreBOM: boolean },

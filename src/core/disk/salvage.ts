@@ -22,7 +22,7 @@ export interface Remains {
 export function readPastDamage(bytes: Uint8Array, owner: DiskOwner): Remains {
   let book = new FileContents(owner, { generation: 0, ceilingMs: 0 })
   const rows = new LatestRows()
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const next = hasTypeAt(bytes, at) ? readFrame(bytes, at) : undefined
     const record = next && decodeRecord(next.frame)
     if (record?.record === 'row') rows.add(record)

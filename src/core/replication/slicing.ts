@@ -43,7 +43,7 @@ export function applyChunk(parts: LocalParts<Uses>, chunk: Chunk, finished: () =
 /** Applies the next slices, and schedules another step while there are more. */
 export function continueApplying(parts: LocalParts<'pull'>): void {
   const { chunks } = parts.state
-  for (let left = ENTRIES_A_STEP; left > 0 && chunks[0] !== undefined; ) {
+  for (let left = ENTRIES_A_STEP; left > 0 && chunks[0] !== undefined;) {
     const slice = chunks[0].slices.next()
     if (slice.done === true) chunks.shift()?.finished()
     else left -= slice.value

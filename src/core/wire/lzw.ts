@@ -49,7 +49,7 @@ class Deflater {
     this.#width = WIDTH_MIN
     this.#reserve(input.length)
     this.#emit(CLEAR)
-    for (let at = 0; at < input.length; ) at = this.#codeTable(input, at)
+    for (let at = 0; at < input.length;) at = this.#codeTable(input, at)
     this.#emit(END)
     if (this.#bitCount > 0) this.#output[this.#length++] = this.#bits
     const stream = this.#length > lengthMax ? undefined : this.#output.slice(0, this.#length)

@@ -6,7 +6,6 @@
 export type KeyReading =
   { readonly ok: true; readonly key: Uint8Array } | { readonly ok: false; readonly problem: string }
 
-const BASE64 = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/'
 const KEY_BYTES: readonly number[] = [16, 24, 32]
 /** White space, and characters of no width. */
 const BLANKS = /[\s\u00ad\u200b-\u200f\u2060\ufeff]+/g
@@ -19,7 +18,7 @@ const QUOTES = /^["'`“”‘’]+|["'`“”‘’]+$/g
 export function readKeyText(text: string): KeyReading {
   const bare = bareKey(text)
   if (bare === '') return { ok: false, problem: 'it is empty' }
-  const bytes = isHexKey(bare) ? bytesOfHex(bare) : bytesOfBase64(bare)
+  const bytes = isHexKey(bare) ? Uint8Array.fromHex(bare) : bytesOfBase64(bare)
   if (bytes === undefined) return { ok: false, problem: 'it is not base64 text' }
   if (KEY_BYTES.includes(bytes.length)) return { ok: true, key: bytes }
   return { ok: false, problem: `a key has 16, 24 or 32 bytes, not ${bytes.length}` }
@@ -43,11 +42,5 @@ function bytesOfBase64(text: string): Uint8Array | undefined {
   const match = /^([A-Za-z0-9+/_-]+)={0,2}$/.exec(text)
   // A single character after the last group of four has only six bits, which is no byte.
   if (match?.[1] === undefined || match[1].length % 4 === 1) return undefined
-  const digits = match[1].replaceAll('-', '+').replaceAll('_', '/')
-  const bits = Array.from(digits, (one) => BASE64.indexOf(one).toString(2).padStart(6, '0'))
-  return Uint8Array.from(bits.join('').match(/.{8}/g) ?? [], (byte) => Number.parseInt(byte, 2))
-}
-
-function bytesOfHex(text: string): Uint8Array {
-  return Uint8Array.from(text.match(/../g) ?? [], (byte) => Number.parseInt(byte, 16))
+  return Uint8Array.fromBase64(match[1].replaceAll('-', '+').replaceAll('_', '/'))
 }

@@ -1,7 +1,6 @@
 // Reads thrown values. Under Jest, the errors of Node's own modules come from another realm, where
 // `instanceof Error` is false for them.
 
-const ERROR_TAGS = ['[object Error]', '[object DOMException]']
 /** The messages of the `AggregateError` of a failed connection, and of `Promise.any`. Only its errors say what failed. */
 const WITHOUT_REASON = ['', 'All promises were rejected']
 /** The most errors of an `AggregateError` in a message, and the most levels of them. */
@@ -10,7 +9,7 @@ const DEPTH_MAX = 3
 
 /** Whether a value is an error, of any realm. */
 export function isError(value: unknown): value is Error {
-  return value instanceof Error || ERROR_TAGS.includes(Object.prototype.toString.call(value))
+  return value instanceof Error || Error.isError(value)
 }
 
 /** Returns the message of any thrown value, also of a plain `{ message }` and of an `AggregateError`. It never throws. */

@@ -36,7 +36,7 @@ export class Once implements Pick<NodeOnce, 'once' | 'claim'> {
     const { host, pauses } = this.#leases
     const { ttlMs, wait = false } = options
     const waiting = remaining(host.clock, options)
-    for (let abortedRuns = 0; ; ) {
+    for (let abortedRuns = 0; ;) {
       // A spread would make new hidden classes for each call, which its lease keeps.
       const call = Object.assign({}, options, waiting(), { kind: 'once', name: key, key } as const)
       const taken = await (wait ? this.#leases.awaitEnd(call) : this.#leases.acquire(call, ttlMs))

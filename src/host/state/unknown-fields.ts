@@ -1,13 +1,7 @@
 // Carries the fields that a schema strips from a stored value over to its output, or to the result of an update. During
 // a deployment, a process with the older schema does not know the new fields, so its edit cannot mean to remove them.
 
-import {
-  type Fields,
-  grouped,
-  isFields,
-  looksSame,
-  partOf,
-} from '../messaging/schemas/plain-data.ts'
+import { type Fields, isFields, looksSame, partOf } from '../messaging/schemas/plain-data.ts'
 
 /** A part of the present value, in three forms. */
 export interface Present {
@@ -66,7 +60,7 @@ export function originsOf(
   const placeOf = (item: unknown, at: number) =>
     next.length === before.length && idOf(item) === undefined ? at : undefined
   for (const markOf of [contentOf, idOf, textsOf, placeOf]) {
-    const placesByMark = grouped(free, (at) => markOf(before[at], at))
+    const placesByMark = Map.groupBy(free, (at) => markOf(before[at], at))
     placesByMark.delete(undefined)
     next.forEach((item, at) => {
       origins[at] ??= placesByMark.get(markOf(item, at))?.shift()

@@ -46,7 +46,7 @@ export class Agenda {
   /** Runs all entries up to and including `untilMs`, then sets the clock to `untilMs`. */
   runUntil(untilMs: Millis): void {
     assert(untilMs >= this.#nowMs, 'virtual time never goes back')
-    for (let next = this.#heap[0]; next !== undefined && next.atMs <= untilMs; ) {
+    for (let next = this.#heap[0]; next !== undefined && next.atMs <= untilMs;) {
       this.#nowMs = next.atMs
       this.#countEntry(next.atMs)
       this.#removeFirst()

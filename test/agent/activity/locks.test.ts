@@ -103,7 +103,7 @@ test.for([
   await using cluster = await settled({ nodes: 1 })
   const node = cluster.node('n1')
   const series = new Set<string>()
-  for (let id = 0; id < 200; ) {
+  for (let id = 0; id < 200;) {
     const calls = Array.from({ length: 20 }, () => node.acquire(name.replace('ID', `${id++}`)))
     const locks = await cluster.complete(Promise.all(calls))
     for (const [one] of (await metricsText(node)).matchAll(/^hearsay_lock.*name=.*\}/gm))

@@ -11,7 +11,6 @@ import type {
 } from '../../../src/core/index.ts'
 import { applyOp, Lattices, type SlotPlace } from '../../../src/core/state/lattices/index.ts'
 import type { LatticeKind } from '../../../src/core/state/lattices/lattice.ts'
-import { grouped } from '../../../src/host/messaging/schemas/plain-data.ts'
 import { HearsayError } from '../../../src/index.ts'
 
 type Put = Extract<Command, { kind: 'state-put' }>
@@ -52,7 +51,7 @@ export class FakeSlots implements Pick<StateReads, 'slot' | 'slots' | 'map' | 'k
 
   readonly spaces = (): readonly SpaceView[] => {
     const held = [...this.#heldByPlace.values()]
-    const groups = grouped(held, ({ lattice, map }) => placeOf(lattice, map, ''))
+    const groups = Map.groupBy(held, ({ lattice, map }) => placeOf(lattice, map, ''))
     return [...groups.values()].flatMap((group) => {
       const items = group.flatMap(({ lattice, map, key }) => this.slot(lattice, map, key) ?? [])
       const sizeBytes = items.reduce((sum, { key, joined }) => sum + key.length + joined.length, 0)

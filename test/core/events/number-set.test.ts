@@ -1,13 +1,13 @@
 // The set of numbers behind a feed of events, against a plain Set.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { NumberSet } from '../../../src/core/events/log/number-set.ts'
 
 const LAST = 60
 
-test('has the added numbers, and lists the gaps between them', () => {
-  fc.assert(
+test('has the added numbers, and lists the gaps between them', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 1, max: LAST })), (numbers) => {
       const set = new NumberSet()
       const plain = new Set<number>()

@@ -77,7 +77,7 @@ function relaysAfterRefutations({ acksLate = false, refutations = 5 }): number {
     rig.packet(PEER, { ...aliveOf('n2', PEER), incarnation: incarnation + 1 })
   }
   if (acksLate) rig.packet(PEER, { kind: 'ack', seqNo: 999_999, payload: EMPTY })
-  for (const endMs = rig.now + 60_000; rig.now < endMs; ) {
+  for (const endMs = rig.now + 60_000; rig.now < endMs;) {
     rig.now = Math.max(rig.now, rig.core.deadline)
     const sent = rig.sent(rig.step({ kind: 'tick' }))
     const asked = sent.filter(({ message }) => message.kind === 'indirectPing')

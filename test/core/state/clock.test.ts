@@ -1,6 +1,6 @@
 // Tests the hybrid logical clock: stamps always rise, and stay near the wall clock.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import {
   COUNTER_MAX,
@@ -55,10 +55,10 @@ describe('stamps', () => {
     expect(clock.next(START_MS + 1)).toEqual({ ms: START_MS + DRIFT_MAX_MS + 1, counter: 0 })
   })
 
-  test('rise strictly and are never too far ahead, however the clocks jump', () => {
+  test('rise strictly and are never too far ahead, however the clocks jump', async () => {
     const jump = fc.integer({ min: -300_000, max: 300_000 })
     const observed = fc.option(fc.integer({ min: -100_000, max: 100_000 }), { nil: undefined })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(jump, observed)), (events) => {
         const clock = new HybridClock()
         let last: Stamp = NO_STAMP

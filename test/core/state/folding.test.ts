@@ -1,6 +1,6 @@
 // Folding the rows of ended runs changes no counter, whichever of the slots a member still holds.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { coveredBy } from '../../../src/core/state/compaction.ts'
 import { fold } from '../../../src/core/state/folding.ts'
@@ -22,8 +22,8 @@ const slotsOf = (slots: Record<string, Table>) =>
     ]),
   )
 
-test('two folds leave one row with the same value, and each step beside the one before has it too', () => {
-  fc.assert(
+test('two folds leave one row with the same value, and each step beside the one before has it too', async () => {
+  await fc.assert(
     fc.property(tables, (rows) => {
       const first = foldOf(rows, false)
       const second = foldOf(first, true)

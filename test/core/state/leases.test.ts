@@ -1,6 +1,6 @@
 // Tests which leases belong to which process run.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Leases } from '../../../src/core/state/leases.ts'
 
@@ -10,8 +10,8 @@ const binding = fc.record({
   writer: fc.option(actor, { nil: undefined }),
 })
 
-test('a key is bound to its latest writer only', () => {
-  fc.assert(
+test('a key is bound to its latest writer only', async () => {
+  await fc.assert(
     fc.property(fc.array(binding), (bindings) => {
       const leases = new Leases()
       const textBySlot = new Map<string, string>()

@@ -1,6 +1,6 @@
 // Tests the order and the count of the keys of a map: they agree with a look at all rows, and need none.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Lattices, slotKey } from '../../../src/core/state/lattices/index.ts'
 import type { SlotContext } from '../../../src/core/state/lattices/lattice.ts'
@@ -32,7 +32,7 @@ const write = fc.record({
 })
 const read = fc.record({ prefix: text, atMs: time, hidesLeases: fc.boolean() })
 
-test('lists and counts agree with all rows, whatever is written and wherever the clock goes', () => {
+test('lists and counts agree with all rows, whatever is written and wherever the clock goes', async () => {
   const steps = fc.array(fc.oneof({ arbitrary: write, weight: 3 }, read), { size: 'large' })
   const property = fc.property(steps, (all) => {
     const slots = new Slots(new Lattices())
@@ -55,7 +55,7 @@ test('lists and counts agree with all rows, whatever is written and wherever the
       expect(slots.count('m', step.atMs, step.hidesLeases ? isHidden : undefined)).toBe(seen.length)
     }
   })
-  fc.assert(property)
+  await fc.assert(property)
 })
 
 /** Rows that count each look at their key or value. */

@@ -1,6 +1,6 @@
 // Packing empty feeds changes nothing that other members can see.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { contextSumOf, fingerprintOf, recordOf, recordsIn } from '../../../src/core/state/digest.ts'
 import {
@@ -45,7 +45,7 @@ function read(store: Store, way: number, at: number, depth: number): unknown {
   return store.feedsOf(idOf(at).name).at(-1)?.generation
 }
 
-test('a store reads the same, however its feeds are packed and opened', () => {
+test('a store reads the same, however its feeds are packed and opened', async () => {
   const step = fc.tuple(fc.nat(6), fc.nat(320), fc.nat(3), fc.boolean())
   const property = fc.property(fc.array(step, { maxLength: 20 }), (steps) => {
     const [open, packed] = [filled(), filled()]
@@ -55,7 +55,7 @@ test('a store reads the same, however its feeds are packed and opened', () => {
       if (packsAgain) pack(packed)
     }
   })
-  fc.assert(property, { numRuns: 40, seed: 7 })
+  await fc.assert(property, { numRuns: 40, seed: 7 })
 })
 
 test('comparisons and lookups of other feeds leave feeds packed', () => {

@@ -270,8 +270,8 @@ class World {
   }
 }
 
-test('all copies are equal after any delivery, and no deleted key returns', () => {
-  fc.assert(
+test('all copies are equal after any delivery, and no deleted key returns', async () => {
+  await fc.assert(
     fc.property(fc.array(action, { maxLength: 80 }), (actions) => {
       const world = new World()
       for (const one of actions) world.do(one)

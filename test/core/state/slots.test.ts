@@ -1,7 +1,7 @@
 // Tests the values of shared keys: however feeds change, a row is the join of the present slots,
 // and a key without slots has no row.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test, vi } from 'vitest'
 import type { KeyChange } from '../../../src/core/state/entry.ts'
 import { encodeNumber } from '../../../src/core/state/lattices/extremes.ts'
@@ -47,8 +47,8 @@ describe('rows', () => {
     expect(haveSameClass(one, other)).toBe(true)
   })
 
-  test('are the join of all present slots after any changes', () => {
-    fc.assert(
+  test('are the join of all present slots after any changes', async () => {
+    await fc.assert(
       fc.property(fc.array(slotChange), (slotChanges) => {
         const lattices = new Lattices()
         const slots = new Slots(lattices)

@@ -1,7 +1,7 @@
 // Compares the transmit-limited queue with that of memberlist, step by step, and tests the
 // additions: a size limit, excluded receivers and echoes.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { TransmitQueue, transmitLimit } from '../../../src/core/kernel/tables/transmit-queue.ts'
 import { vectors } from '../../golden/golden.ts'
@@ -74,7 +74,7 @@ describe('the queue', () => {
     expect(words(queue.fetch(0, 100, 9))).toEqual(['for us', 'for all'])
   })
 
-  it('always has the right size, bytes and exclusive share', () => {
+  it('always has the right size, bytes and exclusive share', async () => {
     const step = fc.oneof(
       fc.record({
         add: fc.string({ maxLength: 20 }),
@@ -84,7 +84,7 @@ describe('the queue', () => {
       fc.record({ fetch: fc.integer({ min: 0, max: 60 }), limit: fc.integer({ min: 1, max: 3 }) }),
       fc.record({ prune: fc.integer({ min: 0, max: 5 }) }),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
         const queue = new TransmitQueue(8)
         for (const one of steps) {

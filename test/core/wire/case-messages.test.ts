@@ -1,6 +1,6 @@
 // The messages by which members ask each other about a third one.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import {
   decodeCaseMessage,
@@ -18,8 +18,8 @@ const entry = fc.record({
   names: fc.array(name, { maxLength: 16 }),
 })
 
-test('a request and a reply are unchanged after encoding and decoding', () => {
-  fc.assert(
+test('a request and a reply are unchanged after encoding and decoding', async () => {
+  await fc.assert(
     fc.property(fc.nat(), name, fc.array(entry), (id, about, entries) => {
       expect(decodeCaseMessage(encodeCaseRequest({ id, about }))).toEqual({
         kind: 'request',

@@ -1,7 +1,7 @@
 // Tests the messages that find and repair missing events, also with damaged bytes, and the author
 // of an event, which Serf's decoders ignore.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import {
   decodeEventMessage,
@@ -22,7 +22,7 @@ const ranges = fc
     ends.flatMap((from, at) => (at % 2 === 0 ? [{ from, to: ends[at + 1] ?? from }] : [])),
   )
 
-test('a digest, a request and a repair are unchanged after encoding and decoding', () => {
+test('a digest, a request and a repair are unchanged after encoding and decoding', async () => {
   const digest = fc.array(fc.record({ ...feed, last: number, ageMs: fc.nat() }), { minLength: 1 })
   const request = fc.array(fc.record({ ...feed, withinMs: fc.nat(), missing: ranges }), {
     minLength: 1,
@@ -32,7 +32,7 @@ test('a digest, a request and a repair are unchanged after encoding and decoding
     starts: fc.array(fc.record({ ...feed, first: number })),
     events: fc.array(fc.record({ ageMs: fc.nat(), bytes: fc.uint8Array() })),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(digest, request, repair, (seen, asked, brought) => {
       const read = (bytes: Uint8Array | undefined) => bytes && decodeEventMessage(bytes)
       expect(read(encodeDigest(seen, 65_536))).toEqual({ kind: 'digest', items: seen })
@@ -42,9 +42,9 @@ test('a digest, a request and a repair are unchanged after encoding and decoding
   )
 })
 
-test('a batch is unchanged after encoding and decoding', () => {
+test('a batch is unchanged after encoding and decoding', async () => {
   const spans = fc.integer({ min: 0, max: 2 ** 32 - 1 })
-  fc.assert(
+  await fc.assert(
     fc.property(spans, fc.array(fc.uint8Array()), (span, events) => {
       expect(decodeEventMessage(encodeBatch(span, events))).toEqual({ kind: 'batch', span, events })
     }),
@@ -59,7 +59,7 @@ test('a digest has as many feeds as fit, possibly none', () => {
   expect(encodeDigest(items, 10)).toBeUndefined()
 })
 
-test('damaged bytes give no message and never throw', () => {
+test('damaged bytes give no message and never throw', async () => {
   const items = [{ author: 'a', generation: 1, withinMs: 9, missing: [{ from: 3, to: 9 }] }]
   const bytes = encodeRequest(items, 100) ?? new Uint8Array()
   for (let at = 2; at < bytes.length; at++) {
@@ -67,7 +67,7 @@ test('damaged bytes give no message and never throw', () => {
     expect(decodeEventMessage(damaged)).toBe('crc')
     expect(typeof decodeEventMessage(bytes.subarray(0, at))).toBe('string')
   }
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array(), fc.constantFrom(5, 6, 7, 15), (rest, type) => {
       const message = Uint8Array.of(0xe7, type, ...rest)
       expect(isEventMessage(message)).toBe(true)

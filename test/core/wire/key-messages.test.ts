@@ -1,6 +1,6 @@
 // The messages by which members change each other's encryption keys.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import {
   decodeKeyMessage,
@@ -12,7 +12,7 @@ import {
 const u32 = fc.nat(4_294_967_295)
 const bytes = (length: number) => fc.uint8Array({ minLength: length, maxLength: length })
 
-test('a request and a reply are unchanged after encoding and decoding', () => {
+test('a request and a reply are unchanged after encoding and decoding', async () => {
   const request = fc.record({
     id: u32,
     action: fc.constantFrom('look', 'install', 'use', 'remove'),
@@ -26,7 +26,7 @@ test('a request and a reply are unchanged after encoding and decoding', () => {
     sealed: fc.nat(2 ** 40),
     held: fc.array(bytes(8), { maxLength: 8 }),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(request, reply, (asked, said) => {
       expect(decodeKeyMessage(encodeKeyRequest(asked))).toEqual({ kind: 'request', ...asked })
       expect(decodeKeyMessage(encodeKeyReply(said))).toEqual({ kind: 'reply', ...said })

@@ -1,7 +1,7 @@
 // The frames of kept connections: they arrive unchanged in pieces of any size, and no recorded, moved
 // or invalid frame is accepted.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { concat } from '../../../src/core/base/bytes.ts'
 import {
@@ -58,7 +58,7 @@ describe.each([
   { name: 'plain', key: undefined },
   { name: 'encrypted', key: 7 },
 ])('$name frames', ({ key }) => {
-  test('arrive unchanged, however the bytes are cut', () => {
+  test('arrive unchanged, however the bytes are cut', async () => {
     const contents = fc.array(fc.uint8Array({ maxLength: 5000 }), { minLength: 1, maxLength: 5 })
     const cuts = fc.array(fc.integer({ min: 1, max: 3000 }), { minLength: 1, maxLength: 10 })
     const check = (given: readonly Uint8Array[], sizes: readonly number[]) => {
@@ -72,12 +72,15 @@ describe.each([
       }
       expect(read).toEqual([...concat(...given)])
     }
-    fc.assert(fc.property(contents, cuts, check), { seed: 1, numRuns: 100 })
+    await fc.assert(fc.property(contents, cuts, check), { seed: 1, numRuns: 100 })
   })
 
-  test('never make the reader throw, whatever they contain', () => {
+  test('never make the reader throw, whatever they contain', async () => {
     const check = (bytes: Uint8Array) => void readAll(pairWith(key).reader, bytes)
-    fc.assert(fc.property(fc.uint8Array({ maxLength: 300 }), check), { seed: 2, numRuns: 1000 })
+    await fc.assert(fc.property(fc.uint8Array({ maxLength: 300 }), check), {
+      seed: 2,
+      numRuns: 1000,
+    })
   })
 })
 

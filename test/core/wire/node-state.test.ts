@@ -1,6 +1,6 @@
 // Tests that the fast reader and writer of a member in a push/pull agree with its table of fields.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { ByteReader, ByteWriter } from '../../../src/core/base/bytes.ts'
 import {
@@ -34,20 +34,20 @@ function outcome(read: (reader: ByteReader) => NodeState, input: Uint8Array, end
   return { node, at, failure, failedAt, neededEnd }
 }
 
-test('the writer gives the bytes of the table', () => {
+test('the writer gives the bytes of the table', async () => {
   const byTable = (writer: ByteWriter, node: NodeState) => NODE_STATE.write(writer, node)
-  fc.assert(
+  await fc.assert(
     fc.property(rows, (node) => {
       expect(written(writeNodeState, node)).toEqual(written(byTable, node))
     }),
   )
 })
 
-test('the reader gives the result of the table, also for damaged and incomplete bytes', () => {
+test('the reader gives the result of the table, also for damaged and incomplete bytes', async () => {
   const byTable = (reader: ByteReader) => NODE_STATE.read(reader)
   const damages = fc.array(fc.tuple(fc.nat(200), fc.nat(255)), { maxLength: 2 })
   const missing = fc.oneof(fc.constant(0), fc.nat(60))
-  fc.assert(
+  await fc.assert(
     fc.property(rows, damages, missing, (node, changes, missingBytes) => {
       const input = written(writeNodeState, node)
       for (const [at, byte] of changes) input[at % input.length] = byte

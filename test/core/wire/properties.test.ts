@@ -1,7 +1,7 @@
 // Tests properties of all messages with random values: encoding and decoding through every layer
 // and in any chunks does not change them.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { encodeUtf8, utf8Length } from '../../../src/core/base/text.ts'
 import { crc32 } from '../../../src/core/wire/crc32.ts'
@@ -27,7 +27,7 @@ import { packStream, StreamReader } from '../../../src/core/wire/stream.ts'
 import { decodeTags, encodeTags } from '../../../src/core/wire/tags.ts'
 import { KEY, OTHER_KEY, settingsWith } from './settings.ts'
 
-const check = <T>(property: fc.IProperty<T>) => fc.assert(property, { numRuns: 150 })
+const RUNS = { numRuns: 150 }
 
 const u8 = fc.integer({ min: 0, max: 0xff })
 const u16 = fc.integer({ min: 0, max: 0xffff })
@@ -169,17 +169,18 @@ const settings = fc
   .map(({ keys, ...rest }) => settingsWith({ ...rest, ...(keys && { keys }) }))
 
 describe('any message', () => {
-  it('is unchanged after encoding and decoding', () => {
-    check(
+  it('is unchanged after encoding and decoding', async () => {
+    await fc.assert(
       fc.property(message, (value) => {
         expect(decodeMessage(encodeMessage(value))).toEqual(value)
       }),
+      RUNS,
     )
   })
 
-  it('is unchanged after all layers of a packet', () => {
+  it('is unchanged after all layers of a packet', async () => {
     const some = fc.array(message, { minLength: 1, maxLength: 10 })
-    check(
+    await fc.assert(
       fc.property(settings, some, fc.boolean(), (how, values, crc) => {
         const codec = new PacketCodec(how)
         const { messages, drops } = codec.unpack(codec.pack(values.map(encodeMessage), { crc }))
@@ -188,12 +189,13 @@ describe('any message', () => {
         expect(messages).toEqual(kept)
         expect(drops).toEqual(Array(values.length - kept.length).fill('extra_ping'))
       }),
+      RUNS,
     )
   })
 
-  it('is unchanged after a stream with any chunks', () => {
+  it('is unchanged after a stream with any chunks', async () => {
     const cuts = fc.array(fc.integer({ min: 1, max: 500 }), { minLength: 1 })
-    check(
+    await fc.assert(
       fc.property(settings, streamMessage, cuts, fc.boolean(), (how, value, sizes, dialled) => {
         const packed = packStream(encodeMessage(value), how, { dialled })
         const reader = new StreamReader(how, { dialled: !dialled, nodesMax: 100 })
@@ -207,22 +209,25 @@ describe('any message', () => {
         }
         expect(outcome).toMatchObject({ kind: 'message', message: value })
       }),
+      RUNS,
     )
   })
 
-  it('of Serf is unchanged after encoding and decoding', () => {
-    check(
+  it('of Serf is unchanged after encoding and decoding', async () => {
+    await fc.assert(
       fc.property(serfMessage, (value) => {
         expect(decodeSerfMessage(encodeSerfMessage(value))).toEqual(value)
       }),
+      RUNS,
     )
   })
 
-  it('of our own is unchanged after encoding and decoding', () => {
-    check(
+  it('of our own is unchanged after encoding and decoding', async () => {
+    await fc.assert(
       fc.property(ownMessage, (value) => {
         expect(decodeOwnMessage(encodeOwnMessage(value))).toEqual(value)
       }),
+      RUNS,
     )
   })
 })
@@ -235,27 +240,28 @@ function isRepeatedPing(value: Message, seen: Set<string>): boolean {
 }
 
 describe('any tags', () => {
-  it('are unchanged unless they exceed 512 bytes', () => {
+  it('are unchanged unless they exceed 512 bytes', async () => {
     const tags = fc.array(fc.tuple(str, str), { maxLength: 12 }).map((entries) => new Map(entries))
-    check(
+    await fc.assert(
       fc.property(tags, (value) => {
         const meta = encodeTags(value)
         if (meta === undefined) return
         expect(meta.length).toBeLessThanOrEqual(512)
         expect(decodeTags(meta)).toEqual(value)
       }),
+      RUNS,
     )
   })
 })
 
 describe('any bytes', () => {
-  it('are unchanged after LZW, in steps of any size', () => {
+  it('are unchanged after LZW, in steps of any size', async () => {
     const some = fc.oneof(
       bytes(6000),
       fc.uint8Array({ max: 3, maxLength: 20_000 }),
       fc.uint8Array({ max: 60, minLength: 9000, maxLength: 30_000 }),
     )
-    check(
+    await fc.assert(
       fc.property(some, fc.integer({ min: 1, max: 5000 }), (value, stepBytes) => {
         const stream = deflate(value)
         const inflater = new Inflater()
@@ -267,10 +273,11 @@ describe('any bytes', () => {
         expect(deflateWithin(value, stream.length)).toEqual(stream)
         expect(deflateWithin(value, stream.length - 1)).toBeUndefined()
       }),
+      RUNS,
     )
   })
 
-  it('have the checksum of their definition', () => {
+  it('have the checksum of their definition', async () => {
     const bitwise = (value: Uint8Array) => {
       let crc = 0xffffffff
       for (const byte of value) {
@@ -279,24 +286,26 @@ describe('any bytes', () => {
       }
       return ~crc >>> 0
     }
-    check(
+    await fc.assert(
       fc.property(bytes(), (value) => {
         expect(crc32(value)).toBe(bitwise(value))
       }),
+      RUNS,
     )
   })
 })
 
 describe('any text', () => {
-  it('has the same size in bytes as in Node, lone surrogates included', () => {
+  it('has the same size in bytes as in Node, lone surrogates included', async () => {
     const text = fc.array(fc.integer({ min: 0, max: 0xffff })).map((units) => {
       return String.fromCharCode(...units)
     })
-    check(
+    await fc.assert(
       fc.property(text, (value) => {
         expect(utf8Length(value)).toBe(Buffer.byteLength(value))
         expect(encodeUtf8(value)).toEqual(new Uint8Array(Buffer.from(value, 'utf8')))
       }),
+      RUNS,
     )
   })
 })

@@ -1,6 +1,6 @@
 // A frame that several streams share opens only at its own place in each of them.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { concat } from '../../../src/core/base/bytes.ts'
 import {
@@ -89,8 +89,8 @@ test('a shared frame with any wrong bit delivers nothing', () => {
   }
 })
 
-test('any bytes in a shared frame end the stream without an exception', () => {
-  fc.assert(
+test('any bytes in a shared frame end the stream without an exception', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 255, size: 'max' }), (bytes) => {
       const frame = concat(Uint8Array.of(0xc0, 0, 0, bytes.length), bytes)
       expect(read(stream().reader, frame)).toEqual(['crypto'])

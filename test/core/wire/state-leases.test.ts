@@ -1,6 +1,6 @@
 // Reports of leases and the extras of a rumor: both survive encoding, and no bytes make their readers throw.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { beginFrame, endFrame } from '../../../src/core/wire/own-frame.ts'
 import { encodeLeases } from '../../../src/core/wire/state-leases.ts'
@@ -22,13 +22,13 @@ test('a rumor keeps its level, its question and its ranges', () => {
   expect(decodeStateMessage(encodeRumor([], [have], true, extras))).toMatchObject(extras)
 })
 
-test('any body with a right checksum is read or refused', () => {
+test('any body with a right checksum is read or refused', async () => {
   const read = (type: number, body: Uint8Array) => {
     const writer = beginFrame(type)
     writer.raw(body)
     expect(decodeStateMessage(endFrame(writer))).toBeDefined()
   }
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(TYPE.leases, TYPE.rumor), fc.uint8Array({ size: 'medium' }), read),
   )
 })

@@ -1,7 +1,7 @@
 // Tests the messages of replicated state: their fixed bytes, encoding and decoding, and the
 // rejection of invalid ones.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { ByteReader, borrowWriter } from '../../../src/core/base/bytes.ts'
 import { readVarint, writeVarint } from '../../../src/core/base/varint.ts'
@@ -281,9 +281,9 @@ describe('an invalid message', () => {
     expect(decodeStateMessage(withChecksum(bytesOf('e71100ffffffff0f')))).toBe('msgpack')
   })
 
-  test('never makes the decoder throw', () => {
+  test('never makes the decoder throw', async () => {
     const any = fc.tuple(fc.integer({ min: 0x10, max: 0x18 }), fc.uint8Array({ maxLength: 200 }))
-    fc.assert(
+    await fc.assert(
       fc.property(any, ([type, rest]) => {
         decodeStateMessage(withChecksum(Uint8Array.of(0xe7, type, ...rest)))
       }),

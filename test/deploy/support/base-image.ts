@@ -1,4 +1,4 @@
-// A stand-in for the base image `node:24-slim`, which tests cannot pull everywhere: Node.js, npm and a
+// A stand-in for the base image `node:26-slim`, which tests cannot pull everywhere: Node.js, npm and a
 // few programs of this machine, with the libraries that they load.
 
 import { execFile } from 'node:child_process'

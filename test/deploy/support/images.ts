@@ -38,7 +38,7 @@ export class Images implements AsyncDisposable {
       '--change',
       `ENV PATH=${basePath}`,
       archive,
-      `${HUB}/node:24-slim`,
+      `${HUB}/node:26-slim`,
     )
     return images
   }

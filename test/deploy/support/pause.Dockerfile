@@ -1,3 +1,3 @@
 # The container that holds the network of a pod.
-FROM node:24-slim
+FROM node:26-slim
 ENTRYPOINT ["sleep", "infinity"]

@@ -1,6 +1,6 @@
 // Sections under one lock: in order, without delay, and never two at a time.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test, vi } from 'vitest'
 import { Rendezvous } from '../../../src/host/base/rendezvous.ts'
 import { Budget } from '../../../src/host/index.ts'
@@ -204,7 +204,9 @@ test('requests with arbitrary content leave jobs and locks working', async () =>
   await using cluster = await settled({ nodes: 2, options: { logger: false } })
   const fields = fc.constantFrom('key', 'put', 'free', 'run', 'isForAll', 'yields', 'hasWon')
   const message = fc.dictionary(fields, fc.jsonValue({ maxDepth: 2 }))
-  const values = fc.sample(fc.oneof(fc.jsonValue(), message, fc.array(message)), 100)
+  const values = await fc.sample(fc.oneof(fc.jsonValue(), message, fc.array(message)), {
+    numRuns: 100,
+  })
   const asked = ['once', 'once-wait', 'once-turn', 'once-run', 'await-table'].flatMap((name) =>
     values.map((value) =>
       cluster.node('n1').request('n2', `hearsay:${name}`, JSON.stringify(value)),

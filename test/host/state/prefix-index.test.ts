@@ -1,13 +1,13 @@
 // Tests the index that finds the watches of a key.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { PrefixIndex } from '../../../src/host/state/prefix-index.ts'
 
 const text = fc.string({ unit: fc.constantFrom('a', 'b', '😀'), maxLength: 3 })
 const step = fc.record({ isAdded: fc.boolean(), prefix: text, id: fc.nat(2), key: text })
 
-test('after any additions and deletions, a key finds exactly the items whose prefix begins it', () => {
+test('after any additions and deletions, a key finds exactly the items whose prefix begins it', async () => {
   const property = fc.property(fc.array(step, { maxLength: 80, size: 'max' }), (steps) => {
     const index = new PrefixIndex<string>()
     const prefixByItem = new Map<string, string>()
@@ -23,5 +23,5 @@ test('after any additions and deletions, a key finds exactly the items whose pre
     }
     expect(index.items.toSorted()).toEqual([...prefixByItem.keys()].sort())
   })
-  fc.assert(property, { seed: 16, numRuns: 100 })
+  await fc.assert(property, { seed: 16, numRuns: 100 })
 })

@@ -16,17 +16,12 @@ interface Line {
   readonly members?: readonly { readonly name: string; readonly address: string }[]
 }
 
-/** The newest memberlist needs at least Go 1.25; Debian 12 has 1.19, which builds 0.5.0. */
-const NEWEST_NEEDS = 25
-
 /** Builds the program and returns its path. The first build can take minutes on a busy machine. */
 export async function buildLabelPeer(go: string): Promise<string> {
   const folder = join(tmpdir(), 'hearsay-interop-build')
   mkdirSync(folder, { recursive: true })
   const path = join(folder, `go-label-peer-${process.pid}`)
-  const minor = Number(/go1\.(\d+)/.exec(await run(go, ['env', 'GOVERSION']))?.[1] ?? 0)
-  const older = minor < NEWEST_NEEDS ? ['-modfile=older.mod'] : []
-  await run(go, ['build', ...older, '-o', path, '.'], {
+  await run(go, ['build', '-o', path, '.'], {
     cwd: source,
     env: { GOFLAGS: '-mod=mod', GO111MODULE: 'on', GOWORK: 'off', GOTOOLCHAIN: 'local' },
   })

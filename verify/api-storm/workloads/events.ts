@@ -98,7 +98,7 @@ function checkCutOff({ world, gapsMsByRun }: History, outage: Outage): void {
     const others = present.filter((other) => other !== run)
     if (!others.some(stays) || !others.every(({ name }) => separates(run.name, name))) continue
     const limitMs = CUT_OFF_MS + world.slackMs
-    for (let atMs = fromMs; atMs + limitMs < toMs; ) {
+    for (let atMs = fromMs; atMs + limitMs < toMs;) {
       const gapMs = gapsMsByRun.get(run)?.find((ms) => ms > atMs) ?? NEVER
       const cause = { what: `the gap of the cut-off ${run.id}`, atMs }
       world.checkTime('cut-off process gets gaps', cause, gapMs, limitMs)

@@ -219,17 +219,3 @@ export function remaining(clock: Clock, limits: Limits): () => Limits {
   const endMs = clock.now() + timeoutMs
   return () => ({ signal, wholeMs, timeoutMs: Math.max(0, Math.round(endMs - clock.now())) })
 }
-
-export interface Deferred {
-  readonly promise: Promise<void>
-  readonly resolve: () => void
-}
-
-/** Stands in for `Promise.withResolvers`, which Node.js 20 lacks. */
-export function deferred(): Deferred {
-  let resolve = () => {}
-  const promise = new Promise<void>((given) => {
-    resolve = given
-  })
-  return { promise, resolve }
-}

@@ -144,7 +144,7 @@ export class Counts {
     if (this.kept.handOver.isJoining) await ready({ timeoutMs: JOIN_WITHIN_MS })
     let change: Routed = first
     let silent: string | undefined
-    for (let tries = 0, moves = 0; moves < MOVES_MAX; ) {
+    for (let tries = 0, moves = 0; moves < MOVES_MAX;) {
       const found = tries < TRIES ? this.#membership.confirmedOwner(change.key) : selfName
       const owner = typeof found === 'string' ? found : await found
       if (this.#ended !== undefined) throw this.#ended

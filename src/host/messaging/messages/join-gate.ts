@@ -6,7 +6,7 @@
 
 import { HearsayError } from '../../../core/index.ts'
 import type { Waiting } from '../../api/waiting-api.ts'
-import { deferred, type Settle, Wait } from '../../base/async/waiting.ts'
+import { type Settle, Wait } from '../../base/async/waiting.ts'
 import { COST_BYTES } from '../../base/budget.ts'
 import type { Clock } from '../../base/clock.ts'
 import { type MessageLimits, QueueSize } from '../../network/links/limits.ts'
@@ -27,7 +27,7 @@ export class JoinGate {
   readonly #parts: JoinGateParts
   readonly #held = new Set<Pick<HeldCall<unknown>, 'release' | 'reject'>>()
   readonly #heldParts: HeldParts
-  readonly #opened = deferred()
+  readonly #opened = Promise.withResolvers<void>()
   #hasEndedEarly = false
 
   constructor(parts: JoinGateParts) {

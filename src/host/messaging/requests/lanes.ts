@@ -115,7 +115,7 @@ export class Lanes {
   /** A handler of this node runs during the send, and may add requests or end them. */
   #sendAll(lane: Lane, note: string): void {
     lane.state = 'sending'
-    for (let request = lane.first; request !== undefined; ) {
+    for (let request = lane.first; request !== undefined;) {
       if (request.attempt === undefined) this.#send(lane, request, note)
       if (lane.state !== 'sending') return
       request = request.lane === lane ? request.later : lane.first

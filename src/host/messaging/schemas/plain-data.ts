@@ -59,17 +59,7 @@ export function withParts(
   if (first === undefined) return value
   if (first.length === depth) return partFor(first)
   const parts = new Map(Object.entries(value as Fields))
-  for (const [key, below] of grouped(paths, (path) => path[depth] ?? ''))
+  for (const [key, below] of Map.groupBy(paths, (path) => path[depth] ?? ''))
     parts.set(key, withParts(parts.get(key), below, partFor, depth + 1))
   return Array.isArray(value) ? [...parts.values()] : Object.fromEntries(parts)
-}
-
-/** Stands in for `Map.groupBy`, which Node.js 20 lacks. */
-export function grouped<T, K>(items: Iterable<T>, keyOf: (item: T) => K): Map<K, T[]> {
-  const groups = new Map<K, T[]>()
-  for (const item of items) {
-    const key = keyOf(item)
-    if (!groups.get(key)?.push(item)) groups.set(key, [item])
-  }
-  return groups
 }

@@ -2,7 +2,7 @@
 // its own id or time. A Standard Schema does not list its defaults, so this file finds them by trial:
 // a default is a part of the output that the schema also accepts as input, and gives out unchanged.
 
-import { grouped, isFields, looksSame, type Path, partAt, partOf, withParts } from './plain-data.ts'
+import { isFields, looksSame, type Path, partAt, partOf, withParts } from './plain-data.ts'
 
 /** Returns the output of the schema for a stored value, or `REFUSED`. */
 export type Read = (stored: unknown) => unknown
@@ -21,7 +21,7 @@ export function withDefaults(value: unknown, output: unknown, read: Read) {
   const agrees = (result: unknown, paths: readonly Path[]) =>
     result !== REFUSED && paths.every((path) => looksSame(partAt(result, path), wanted(path)))
   // The same field of all items of a list takes one trial.
-  const fields = grouped(
+  const fields = Map.groupBy(
     addedPaths(value, output, again, []),
     (path) => `${path.length} ${path.at(-1)}`,
   )

@@ -46,7 +46,7 @@ export function decodeBatch(bytes: Uint8Array): Batch<Uint8Array> | undefined {
   if (bytes.length < HEAD_BYTES || (bytes[0] !== FORM.batch && !isLast)) return undefined
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
   const messages: Uint8Array[] = []
-  for (let at = HEAD_BYTES; at < bytes.length; ) {
+  for (let at = HEAD_BYTES; at < bytes.length;) {
     const from = at + LENGTH_BYTES
     if (from > bytes.length) return undefined
     at = from + view.getUint32(at)

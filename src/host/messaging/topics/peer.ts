@@ -7,7 +7,7 @@
 // this node has published, so the subscriber does not mistake earlier messages for lost ones.
 
 import type { Millis } from '../../../core/index.ts'
-import { type Deferred, deferred, IGNORED } from '../../base/async/waiting.ts'
+import { IGNORED } from '../../base/async/waiting.ts'
 import { type Budget, COST_BYTES } from '../../base/budget.ts'
 import type { Clock } from '../../base/clock.ts'
 import { reasonOf } from '../../network/links/errors.ts'
@@ -57,10 +57,10 @@ export class Peer {
   readonly #parts: PeerParts
   /** Counts `topics`. */
   readonly #budget: Budget
-  readonly #listKnown = deferred()
+  readonly #listKnown = Promise.withResolvers<void>()
   /** The run of the member. Undefined before its first update, which resolves `#greeted`. */
   #run: number | undefined
-  readonly #greeted = deferred()
+  readonly #greeted = Promise.withResolvers<void>()
   /** The topics that have changed here, and whether the updates so far have listed them. */
   readonly #changed = new Map<string, boolean>()
   /** The last message of each topic that the full queue has refused; 0 only names the topic. */
@@ -68,9 +68,9 @@ export class Peer {
   /** This node publishes nothing more. */
   #isFinishing = false
   /** Resolve when the member has the update that is under way, and the one after it. */
-  #sending: Deferred | undefined
-  #next: Deferred | undefined
-  #answered = deferred()
+  #sending: PromiseWithResolvers<void> | undefined
+  #next: PromiseWithResolvers<void> | undefined
+  #answered = Promise.withResolvers<void>()
   #sentMs: Millis
   #hasOurList = false
   #isOurListSent = false
@@ -178,7 +178,7 @@ export class Peer {
   /** An update without changes still opens the connection, and reveals a restart. */
   planUpdate(): void {
     if (this.#next !== undefined) return
-    this.#next = deferred()
+    this.#next = Promise.withResolvers<void>()
     if (this.#sending === undefined) void Promise.resolve().then(() => this.#sendUpdates())
   }
 
@@ -241,7 +241,7 @@ export class Peer {
     while (this.#next !== undefined) {
       const update = this.#takeUpdate()
       const isPartial = this.#changed.size + this.#lost.size > 0
-      this.#sending = isPartial ? deferred() : this.#next
+      this.#sending = isPartial ? Promise.withResolvers<void>() : this.#next
       if (!isPartial) this.#next = undefined
       this.#sentMs = clock.now()
       await this.#send(update)
@@ -276,7 +276,7 @@ export class Peer {
     const { channels, session } = this.#parts
     while (session.end === undefined) {
       try {
-        this.#answered = deferred()
+        this.#answered = Promise.withResolvers<void>()
         // Before a second try, a new subscription to a removed topic may have gone ahead.
         const remove = update.remove.filter((topic) => !channels.hasListener(topic))
         await new Promise<void>((resolve, reject) =>

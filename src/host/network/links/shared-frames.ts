@@ -50,7 +50,7 @@ export class SharedFrames {
 
   #write(group: Group): void {
     const nowMs = this.#clock.now()
-    for (let left = group; left.length > 1 && left[0]?.queue.isUnwritten; ) {
+    for (let left = group; left.length > 1 && left[0]?.queue.isUnwritten;) {
       const parts = Connection.writeShared(left, left[0].queue, nowMs)
       for (const { connection, writer } of left) writer.write(connection, parts)
       left = left.filter(({ connection }) => connection.mayShare)

@@ -15,7 +15,6 @@ import {
   type WriteQueueOptions,
 } from '../../../core/index.ts'
 import type { Logger } from '../../api/node-api.ts'
-import { deferred } from '../../base/async/waiting.ts'
 import type { Alarm, Clock } from '../../base/clock.ts'
 import { codeOf, messageOf } from '../../base/thrown.ts'
 import { type Disk, diskAdvice, HANGING } from './disk.ts'
@@ -53,7 +52,7 @@ export class Persistence {
   readonly #alarm: Alarm
   readonly #hangingAlarm: Alarm
   /** Ends the wait of `close`. */
-  readonly #givenUp = deferred()
+  readonly #givenUp = Promise.withResolvers<void>()
   #alarmAtMs = Number.POSITIVE_INFINITY
   #isHeld: boolean
   #ofNextJob: Waiters | undefined

@@ -264,7 +264,7 @@ export class StoreStorage implements Storage {
   async #flush(isUrgent: boolean): Promise<void> {
     const [{ clock, rows }, reach] = [this.#parts, this.#reach]
     const endMs = clock.now() + FLUSH_MS
-    for (let [left, tries] = [rows.changeCount, 0]; ; ) {
+    for (let [left, tries] = [rows.changeCount, 0]; ;) {
       const persistence = this.#elect()
       if (persistence !== undefined) {
         await this.#write(persistence, isUrgent)

@@ -1,6 +1,6 @@
 // Tests the meaning of each kind of shared value.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { encodeUtf8 } from '../../../../src/core/base/text.ts'
 import {
@@ -299,12 +299,12 @@ describe('a multi-value register', () => {
     expect(b.read()).toEqual({ kind: 'multi', values: [bytes(3)] })
   })
 
-  test('keeps any number of concurrent values, in whatever order they arrive', () => {
+  test('keeps any number of concurrent values, in whatever order they arrive', async () => {
     const all = Array.from({ length: 40 }, (_, at) => writer('multi', `n${at}`))
     for (const [at, one] of all.entries()) one.do(set(bytes(at)))
     const slots = all.map(({ slot }) => slot)
     const values = all.map((_, at) => bytes(at))
-    fc.assert(
+    await fc.assert(
       fc.property(fc.shuffledSubarray(slots, { minLength: 40 }), (order) => {
         const reader = writer('multi', 'reader')
         for (const slot of order) reader.take(slot)

@@ -1,6 +1,6 @@
 // Tests the laws of a join semilattice for every kind of shared value, on random reachable states.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { equalBytes } from '../../../../src/core/base/bytes.ts'
 import { LATTICE_KINDS } from '../../../../src/core/state/lattices/index.ts'
@@ -14,8 +14,8 @@ for (const kind of LATTICE_KINDS) {
     const { merge, covers } = lattice
     const state = stateOf(kind)
 
-    test('merges commutatively', () => {
-      fc.assert(
+    test('merges commutatively', async () => {
+      await fc.assert(
         fc.property(state, state, (a, b) => {
           expect(merge(a, b)).toEqual(merge(b, a))
         }),
@@ -23,8 +23,8 @@ for (const kind of LATTICE_KINDS) {
       )
     })
 
-    test('merges associatively', () => {
-      fc.assert(
+    test('merges associatively', async () => {
+      await fc.assert(
         fc.property(state, state, state, (a, b, c) => {
           expect(merge(merge(a, b), c)).toEqual(merge(a, merge(b, c)))
         }),
@@ -32,8 +32,8 @@ for (const kind of LATTICE_KINDS) {
       )
     })
 
-    test('merges idempotently', () => {
-      fc.assert(
+    test('merges idempotently', async () => {
+      await fc.assert(
         fc.property(state, state, (a, b) => {
           expect(merge(a, a)).toEqual(a)
           expect(merge(merge(a, b), b)).toEqual(merge(a, b))
@@ -42,8 +42,8 @@ for (const kind of LATTICE_KINDS) {
       )
     })
 
-    test('covers another state exactly if merging that changes nothing', () => {
-      fc.assert(
+    test('covers another state exactly if merging that changes nothing', async () => {
+      await fc.assert(
         fc.property(state, state, (a, b) => {
           expect(covers(a, b)).toBe(equalBytes(merge(a, b), a))
           expect(covers(merge(a, b), a) && covers(merge(a, b), b)).toBe(true)
@@ -52,8 +52,8 @@ for (const kind of LATTICE_KINDS) {
       )
     })
 
-    test('is a valid slot after a merge', () => {
-      fc.assert(
+    test('is a valid slot after a merge', async () => {
+      await fc.assert(
         fc.property(state, state, (a, b) => {
           expect(lattice.isSlot(merge(a, b))).toBe(true)
         }),
@@ -61,8 +61,8 @@ for (const kind of LATTICE_KINDS) {
       )
     })
 
-    test('reads the same on all replicas that hold the same slots', () => {
-      fc.assert(
+    test('reads the same on all replicas that hold the same slots', async () => {
+      await fc.assert(
         fc.property(
           stepsOf(kind),
           fc.shuffledSubarray([0, 1, 2], { minLength: 3 }),
@@ -79,9 +79,9 @@ for (const kind of LATTICE_KINDS) {
       )
     })
 
-    test('never throws on damaged bytes, and accepts only canonical ones', () => {
+    test('never throws on damaged bytes, and accepts only canonical ones', async () => {
       const damage = fc.array(fc.tuple(fc.nat(), fc.nat({ max: 255 })), { maxLength: 3 })
-      fc.assert(
+      await fc.assert(
         fc.property(state, state, damage, fc.nat(), (a, b, flips, cut) => {
           const bytes = a.slice(0, a.length - (cut % 3))
           for (const [at, byte] of flips) if (bytes.length > 0) bytes[at % bytes.length] = byte

@@ -1,6 +1,6 @@
 // Tests the reads of a register that do not decode all of it against its format.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { encodeUtf8 } from '../../../../src/core/base/text.ts'
 import {
@@ -21,8 +21,8 @@ const write = fc.record({
   value: fc.uint8Array({ maxLength: 300 }),
 })
 
-test('a view of the value has what was written, until it expires', () => {
-  fc.assert(
+test('a view of the value has what was written, until it expires', async () => {
+  await fc.assert(
     fc.property(write, fc.nat(400), ({ name, generation, stamp, ...op }, wallMs) => {
       const actor = { name, generation }
       const context = { joined: undefined, own: undefined, actor, dot: 1, stamp }

@@ -1,6 +1,6 @@
 // Tests the keys of slots.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import {
   LATTICE_KINDS,
@@ -9,10 +9,10 @@ import {
   slotPlace,
 } from '../../../../src/core/state/lattices/index.ts'
 
-test('kind, map and key are read back from the key of a slot', () => {
+test('kind, map and key are read back from the key of a slot', async () => {
   const map = fc.string({ minLength: 1 }).filter((name) => !name.includes('\u0000'))
   const place = fc.record({ lattice: fc.constantFrom(...LATTICE_KINDS), map, key: fc.string() })
-  fc.assert(
+  await fc.assert(
     fc.property(place, (one) => {
       expect(slotPlace(slotKey(one))).toEqual(one)
     }),

@@ -1,7 +1,7 @@
 // Replicas of one shared key, with random operations, for the tests of the lattices. Each replica
 // writes one slot and has copies of the others.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { HybridClock } from '../../../../src/core/state/lattices/clock.ts'
 import {
   applyOp,

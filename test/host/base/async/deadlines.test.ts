@@ -1,12 +1,12 @@
 // Waits that share one alarm.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Deadlines } from '../../../../src/host/base/deadline.ts'
 import { ManualClock } from '../../../../src/testing/manual-clock.ts'
 
-test('entries expire on time and in order, unless they were removed', () => {
-  fc.assert(
+test('entries expire on time and in order, unless they were removed', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.nat(20), fc.boolean()), { size: 'medium' }), (rows) => {
       const clock = new ManualClock()
       const expired: number[][] = []

@@ -1,6 +1,6 @@
 // The deadlines of requests, and the signals of their handlers, in virtual time.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { decodeEnvelope, KIND } from '../../../../src/host/messaging/messages/envelope.ts'
 import { PeerClock, sendTimeOf } from '../../../../src/host/network/links/peer-clock.ts'
@@ -98,8 +98,8 @@ test('a delay is measured across the wrap of the stamps', () => {
   expect(clock.note(sendTimeOf(2 ** 32 + 100), 500.5)).toBe(300)
 })
 
-test('any bytes can be read as a request with a deadline', () => {
-  fc.assert(
+test('any bytes can be read as a request with a deadline', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 40, size: 'max' }), (bytes) => {
       const envelope = decodeEnvelope(Uint8Array.of(KIND.timedRequest, ...bytes))
       return envelope === undefined || (bytes.length >= 13 && envelope.timeoutMs >= 0)

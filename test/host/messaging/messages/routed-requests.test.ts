@@ -1,6 +1,6 @@
 // Requests that find a member with their handler, in virtual time.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { filterOf, mayContain } from '../../../../src/host/messaging/requests/name-filter.ts'
 import type { RequestTarget } from '../../../../src/index.ts'
@@ -135,9 +135,9 @@ test('a wrong target is refused, and a closed node rejects', async () => {
   await expect(cluster.ask({})).rejects.toMatchObject({ code: 'HEARSAY_CLOSED' })
 })
 
-test('a filter contains its names however it is cut, and any text can be read as one', () => {
+test('a filter contains its names however it is cut, and any text can be read as one', async () => {
   const names = fc.array(fc.string(), { minLength: 1, maxLength: 60 })
-  fc.assert(
+  await fc.assert(
     fc.property(names, fc.integer({ min: 1, max: 300 }), fc.string(), (all, length, junk) => {
       mayContain(junk, 'name')
       return all.every((name) => mayContain(filterOf(all).slice(0, length), name))

@@ -1,6 +1,6 @@
 // The linked list of kept messages.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Chain, type Linked } from '../../../../src/host/messaging/topics/chain.ts'
 
@@ -8,9 +8,9 @@ interface Item extends Linked<Item> {
   readonly id: number
 }
 
-test('a chain keeps the same items in the same order as a set', () => {
+test('a chain keeps the same items in the same order as a set', async () => {
   const steps = fc.array(fc.tuple(fc.boolean(), fc.nat(4)))
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (all) => {
       const items = [0, 1, 2, 3, 4].map(
         (id): Item => ({ id, earlier: undefined, later: undefined }),

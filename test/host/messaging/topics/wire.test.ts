@@ -1,6 +1,6 @@
 // The bytes of sequence headers, batches and updates, and the bound of the log behind them.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { payloadBytes } from '../../../../src/host/base/payload.ts'
 import { decodeBatch, encodeBatch } from '../../../../src/host/messaging/topics/batch.ts'
@@ -14,7 +14,7 @@ import { decodeUpdate } from '../../../../src/host/messaging/topics/update.ts'
 import { NO_BYTES } from '../../../../src/host/network/links/parcel.ts'
 import { ManualClock } from '../../../../src/testing/manual-clock.ts'
 
-test('a sequence header is read as it was written', () => {
+test('a sequence header is read as it was written', async () => {
   const number = fc.integer({ min: 0, max: 2 ** 48 - 1 })
   const sequences = fc.record({
     run: number,
@@ -22,7 +22,7 @@ test('a sequence header is read as it was written', () => {
     previous: number,
     isSwitch: fc.boolean(),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(sequences, (sequence) => {
       const bytes = new Uint8Array(SEQUENCE_BYTES)
       writeSequence(sequence, bytes)
@@ -31,9 +31,9 @@ test('a sequence header is read as it was written', () => {
   )
 })
 
-test('a batch is read as it was written, and a damaged one does not throw', () => {
+test('a batch is read as it was written, and a damaged one does not throw', async () => {
   const lists = fc.array(fc.uint8Array({ minLength: 1 }))
-  fc.assert(
+  await fc.assert(
     fc.property(lists, fc.boolean(), fc.nat(), (messages, isLast, run) => {
       const bytes = encodeBatch({
         run,
@@ -47,9 +47,9 @@ test('a batch is read as it was written, and a damaged one does not throw', () =
   )
 })
 
-test('an update with a field of any other type is refused', () => {
+test('an update with a field of any other type is refused', async () => {
   const fields = fc.constantFrom('add', 'remove', 'run', 'positions')
-  fc.assert(
+  await fc.assert(
     fc.property(fields, fc.jsonValue(), (field, value) => {
       const json = JSON.stringify({ add: [], remove: [], [field]: [[{}, value]] })
       expect(decodeUpdate(payloadBytes(json))).toBeUndefined()

@@ -1,7 +1,7 @@
 // For random scenarios: the figures of a run are consistent, equal seeds give equal runs, and
 // samples can be merged in any grouping.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import {
   type ProtocolName,
@@ -75,8 +75,8 @@ function expectBooks(run: RunResult, scenario: SpreadScenario): void {
 }
 
 describe('any scenario', () => {
-  test('has consistent counts, and does not depend on earlier runs', () => {
-    fc.assert(
+  test('has consistent counts, and does not depend on earlier runs', async () => {
+    await fc.assert(
       fc.property(scenarios, seeds, (scenario, seed) => {
         const run = runScenario(scenario, seed)
         expectBooks(run, scenario)
@@ -88,8 +88,8 @@ describe('any scenario', () => {
     )
   })
 
-  test('gives samples that can be merged in any grouping', () => {
-    fc.assert(
+  test('gives samples that can be merged in any grouping', async () => {
+    await fc.assert(
       fc.property(scenarios, seeds, fc.integer({ min: 1, max: 5 }), (scenario, seed, first) => {
         const whole = sampleMany(scenario, { runs: 6, seed })
         const head = sampleMany(scenario, { runs: first, seed })

@@ -11,7 +11,7 @@
 // from a later one. After a pause, the job may continue before any timer runs, so each read of the signal checks the time.
 
 import { HearsayError, type Millis } from '../../../../core/index.ts'
-import { type Deferred, deferred, waitAtMost } from '../../../base/async/waiting.ts'
+import { waitAtMost } from '../../../base/async/waiting.ts'
 import type { Alarm, Clock } from '../../../base/clock.ts'
 import { ASK_MS, LEASE_MS, RENEW_SHARE } from '../../hand-over/times.ts'
 import type { Claim } from '../protocol/claims.ts'
@@ -53,7 +53,7 @@ export class Lease {
   #leaseMs: Millis
   #confirmedMs: Millis = 0
   /** Resolves at the next confirmation, or when the renewals stop. */
-  #change: Deferred | undefined
+  #change: PromiseWithResolvers<void> | undefined
   #safeUntilMs = Number.NEGATIVE_INFINITY
   #wallOffsetMs: Millis = 0
   #state: 'held' | 'lost' | 'departed' | 'ended' = 'held'
@@ -156,7 +156,7 @@ export class Lease {
   async #renewUntil(untilMs: Millis): Promise<void> {
     void this.renew()
     while (this.#checkTime() && untilMs > this.#safeUntilMs - this.#suspendedMs) {
-      this.#change ??= deferred()
+      this.#change ??= Promise.withResolvers<void>()
       await this.#change.promise
     }
     if (this.#loss !== undefined) throw this.#loss

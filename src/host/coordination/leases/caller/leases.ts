@@ -233,7 +233,7 @@ export class Leases implements AttemptParts {
       const joining = this.awaitJoin(wait)
       if (joining !== undefined) await joining
       let delay = this.#waitsBeforeAsking(call) ? AWAITED : undefined
-      for (let turns = 0; ; ) {
+      for (let turns = 0; ;) {
         if (delay !== undefined) {
           // A try takes no place, which would keep the next try from a free lock.
           if (call.isTry) throw timedOut(call, delay)
