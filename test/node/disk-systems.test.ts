@@ -12,7 +12,7 @@ vi.mock('node:fs', { spy: true })
 vi.mock('node:fs/promises', { spy: true })
 afterEach(() => void vi.resetAllMocks())
 
-const real = process.getBuiltinModule('node:fs/promises')
+const real = vi.hoisted(() => ({ ...process.getBuiltinModule('node:fs/promises') }))
 
 async function newFile() {
   const folder = mkdtempSync(join(tmpdir(), 'hearsay-disk-'))
