@@ -1,6 +1,6 @@
 // Runs hearsay under other runtimes, package managers and Wine. They come from the package registry
 // into a folder outside the repository. One that is not available is skipped with a message.
-//   npm run matrix [-- 22 26 bun deno pnpm yarn wine] [--quick] [--without-root]
+//   npm run matrix [-- 26.0 26 bun deno pnpm yarn wine] [--quick] [--without-root]
 // Ends with 77 if none was available.
 
 import './own-state.mjs'
@@ -10,7 +10,7 @@ import { underWine } from './matrix/wine.mjs'
 
 const NOT_RUN = 77
 const FLAGS = ['--quick', '--without-root']
-const NAMES = ['20.19', '22', '24', '26', ...Object.keys(CONSUMERS), 'wine']
+const NAMES = ['26.0', '26', ...Object.keys(CONSUMERS), 'wine']
 
 const words = process.argv.slice(2)
 const unknown = words.find((word) => ![...FLAGS, ...NAMES].includes(word) && !/^\d/.test(word))

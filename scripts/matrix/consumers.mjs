@@ -12,7 +12,7 @@ const MAIN = 'node_modules/hearsay/dist/agent/main.js'
 const NPM_INSTALL = ['npm', 'install', '--no-audit', '--no-fund', '--prefer-offline']
 const DENO_FLAGS = ['--allow-all', '--no-lock', '--node-modules-dir=manual']
 /** The packages that the programs of the guide import. */
-const IMPORTED = { zod: '^4', croner: '^9', fastify: '^5', pg: '^8', '@opentelemetry/api': '^1' }
+const IMPORTED = { zod: '^4', croner: '^11', fastify: '^5', pg: '^8', '@opentelemetry/api': '^1' }
 
 /** The package of each tool, and its commands to install, run a program or a test, and run `hearsay`. */
 export const CONSUMERS = {

@@ -1,4 +1,4 @@
-// The tests that cannot pass under Wine 8, because it differs from Windows. They still run on Windows.
+// The tests that cannot pass under Wine 10, because it differs from Windows. They still run on Windows.
 
 /** The API of the TypeScript compiler never answers under Wine. These files must be in `test/slow.ts`. */
 const FILES = ['test/docs/examples.test.ts', 'test/docs/made.test.ts']
