@@ -48,7 +48,7 @@ function block(ms: number): void {
   vi.setSystemTime(Number(vi.getMockedSystemTime()) + ms)
 }
 
-describe.each(['croner-9.1', 'croner', 'croner-11.2'])('%s', (name) => {
+describe.each(['croner-9.1', 'croner-11.1', 'croner-11.2', 'croner'])('%s', (name) => {
   const { Cron } = load(name)
 
   test.each([1700, 5000])('a tick that is %i ms late does not run again', async (lateMs) => {
@@ -125,7 +125,7 @@ describe.each(['croner-9.1', 'croner', 'croner-11.2'])('%s', (name) => {
   })
 })
 
-test.each(['croner-9.1', 'croner'])(
+test.each(['croner-9.1', 'croner-11.1'])(
   'with %s, runOnce adds no count since startAt to those of croner, and leaves the job unchanged',
   async (name) => {
     const { Cron } = load(name)

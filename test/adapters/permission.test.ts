@@ -7,14 +7,8 @@ import { join, resolve } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { NEWEST } from './support/project.ts'
 
-const isKnown = (flag: string) => process.allowedNodeEnvironmentFlags.has(flag)
-
 function run(flags: readonly string[], ...words: string[]) {
-  const model = [
-    isKnown('--permission') ? '--permission' : '--experimental-permission',
-    `--allow-fs-read=${resolve(NEWEST, '../..')}/*`,
-    ...['--allow-net'].filter(isKnown),
-  ]
+  const model = ['--permission', `--allow-fs-read=${resolve(NEWEST, '../..')}/*`, '--allow-net']
   const program = [...model, ...flags, `${NEWEST}/programs/permission.mjs`, ...words]
   const { stdout, stderr } = spawnSync(process.execPath, program, {
     encoding: 'utf8',

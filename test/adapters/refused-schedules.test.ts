@@ -166,7 +166,10 @@ describe('the start of Nest', () => {
     const useFactory = (registry: CronRegistry) => {
       runCronJobsOnce(cluster.node('n1'), registry, options)
       const id = crypto.randomUUID()
-      return { onModuleInit: () => registry.addCronJob?.(id, new CronJob('0 3 * * *', ignore)) }
+      return {
+        onModuleInit: () =>
+          registry.addCronJob?.(id, CronJob.from({ cronTime: '0 3 * * *', onTick: ignore })),
+      }
     }
     const cronOnce = { provide: 'cronOnce', inject: [SchedulerRegistry], useFactory }
     Module({ imports: [ScheduleModule.forRoot()], providers: [Jobs, cronOnce], ...more })(App)
@@ -207,7 +210,10 @@ describe('the start of Nest', () => {
 
   test('fails for an earlier job that is named by a UUID, unless requireNames is false', () => {
     const [node, registry] = [cluster.node('n1'), new SchedulerRegistry()]
-    registry.addCronJob(crypto.randomUUID(), new CronJob('0 3 * * *', ignore))
+    registry.addCronJob(
+      crypto.randomUUID(),
+      CronJob.from({ cronTime: '0 3 * * *', onTick: ignore }),
+    )
     expect(() => runCronJobsOnce(node, registry)).toThrow('has no name')
     expect(() => runCronJobsOnce(node, registry, { requireNames: false })).not.toThrow()
   })

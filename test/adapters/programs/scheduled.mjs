@@ -41,7 +41,7 @@ nodeCron.schedule(EACH_SECOND, work, { name: 'job', distributed: true })
 
 new Cron(EACH_SECOND, runOnce(node, 'croner', work))
 
-new CronJob(EACH_SECOND, runOnce(node, 'cron', work)).start()
+CronJob.from({ cronTime: EACH_SECOND, onTick: runOnce(node, 'cron', work), start: true })
 
 class Jobs {
   work() {}

@@ -3,8 +3,7 @@
 
 import assert from 'node:assert/strict'
 import { after, afterEach, test } from 'node:test'
-import { E_LOCK_NOT_OWNED } from '@verrou/core'
-import { registerStoreTestSuite } from '@verrou/core/test_suite'
+import { E_LOCK_NOT_OWNED, registerStoreTestSuite } from 'held-back/verrou.mjs'
 import { clusterOf } from './cluster.mjs'
 
 const nodes = await clusterOf(3)

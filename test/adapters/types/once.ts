@@ -18,15 +18,12 @@ export function schedule(node: HearsayNode, registry: SchedulerRegistry): () => 
     '* * * * *',
     runOnce(node, 'b', (job: Cron) => job.stop()),
   )
-  new CronJob(
-    '* * * * *',
-    runOnce(node, 'c', async () => {}),
-  )
+  CronJob.from({ cronTime: '* * * * *', onTick: runOnce(node, 'c', async () => {}) })
   const stoppable = runOnce(node, 'e', ({ signal }) => signal.throwIfAborted(), {
     withSignal: true,
   })
   new Cron('* * * * *', stoppable)
-  new CronJob('* * * * *', stoppable)
+  CronJob.from({ cronTime: '* * * * *', onTick: stoppable })
   cron.schedule('* * * * *', stoppable)
   runCronJobsOnce(node, registry, { onSkip: console.error })
   return runOnce(node, 'd', () => {}, { quorum: 'majority' })

@@ -32,8 +32,8 @@ after(async () => {
 })
 
 /** A new connection. */
-export async function redis() {
-  const client = new Redis(REDIS)
+export async function redis(Client = Redis) {
+  const client = new Client(REDIS)
   clients.push(client)
   await once(client, 'ready')
   return client

@@ -7,13 +7,13 @@ import { createRequire } from 'node:module'
 import { test } from 'node:test'
 import { setTimeout as pause } from 'node:timers/promises'
 import fastifyLimit from '@fastify/rate-limit'
-import { ThrottlerStorageRedisService } from '@nest-lab/throttler-storage-redis'
 import Fastify from 'fastify'
 import { expressStore, fastifyStore, honoStore, nestStorage } from 'hearsay/limits'
 import { flexibleLimiter } from 'hearsay/limits/flexible'
+import { Redis as NestRedis, ThrottlerStorageRedisService } from 'held-back/throttler.mjs'
 import { RedisStore } from 'rate-limit-redis'
 import flexible from 'rate-limiter-flexible'
-import { compare, LONG, nextWarning, nodes, redis } from './compare.mjs'
+import { compare, LONG, nodes, redis } from './compare.mjs'
 
 // The oldest version has no Redis store, so it comes from beside the other Redis packages.
 const hono = createRequire(import.meta.resolve('rate-limit-redis'))('hono-rate-limiter')
@@ -21,6 +21,8 @@ const HOUR = 3_600_000
 const SHORT_MS = 10
 const KEYS = ['a', '::1', '__proto__', '\ud800', LONG]
 const client = await redis()
+// Nest's storage takes a client of another version for options, and connects to the default port.
+const nestClient = await redis(NestRedis)
 const hours = (ms) => Math.abs(Math.round(ms / HOUR))
 
 for (const node of nodes) expressStore(node, 'start')
@@ -105,7 +107,7 @@ for (const options of [{}, { continueExceeding: true }, { exponentialBackoff: tr
 
 compare('Nest', async ({ isRedis, name, pick, note }) => {
   const storages = nodes.map((node) =>
-    isRedis ? new ThrottlerStorageRedisService(client) : nestStorage(node),
+    isRedis ? new ThrottlerStorageRedisService(nestClient) : nestStorage(node),
   )
   const throttlers = [
     [HOUR, 2, HOUR],
@@ -117,12 +119,15 @@ compare('Nest', async ({ isRedis, name, pick, note }) => {
   for (let step = 0; step < 70; step++) {
     const throttler = pick(throttlers)
     const hit = await pick(storages).increment(pick(KEYS), ...throttler, `${name} ${throttler}`)
+    // A documented difference: with Redis, `Retry-After` leaves out the rest of a used-up window.
+    const isSpent = hit.isBlocked && hit.totalHits >= throttler[1]
+    const retryAfter = Math.max(hit.timeToBlockExpire, isRedis && isSpent ? hit.timeToExpire : 0)
     note(
       throttler,
       hit.totalHits,
       hit.isBlocked,
       hours(hit.timeToExpire * 1000),
-      hours(hit.timeToBlockExpire * 1000),
+      hours(retryAfter * 1000),
     )
     if (throttler.includes(SHORT_MS)) await pause(SHORT_MS + 5)
   }
@@ -184,13 +189,16 @@ test('a permanent block stays permanent when the client tries again, unlike with
   await assert.rejects(limiter.consume('banned'), { msBeforeNext: -1 })
 })
 
-test('points that are no number are an error, and a Lua script causes a warning', async () => {
-  const limiter = flexibleLimiter(nodes[0], {
-    points: 5,
-    duration: 1,
-    customIncrTtlLuaScript: 'return 1',
+test('a Lua script is refused', () => {
+  const options = { points: 5, duration: 1, customIncrTtlLuaScript: 'return 1' }
+  assert.throws(() => flexibleLimiter(nodes[0], options), {
+    code: 'HEARSAY_CONFIG',
+    message: /customIncrTtlLuaScript/,
   })
-  assert.match(await nextWarning(), /customIncrTtlLuaScript/)
+})
+
+test('points that are no number are an error', async () => {
+  const limiter = flexibleLimiter(nodes[0], { points: 5, duration: 1 })
   for (const points of ['many', '-5', '', null, Number.NaN]) {
     await assert.rejects(limiter.consume('a', points), { code: 'HEARSAY_CONFIG' })
   }

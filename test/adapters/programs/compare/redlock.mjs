@@ -56,7 +56,7 @@ compare('locks', async ({ isRedis, name, note, pick }) => {
   }
 })
 
-/** `held` is the state after 12 s of the block and after 35 s. Only a lock without `leaseMs` differs from Redlock's. */
+/** `held` is the state after 12 s of the block and after 35 s. Only a lock with a short `leaseMs` differs from Redlock's. */
 const BLOCKED = [
   { key: 'long', options: { ttlMs: 600_000, leaseMs: 1_200_000 }, held: [true, true] },
   {
@@ -71,16 +71,17 @@ const BLOCKED = [
     held: [true, true],
   },
   { key: 'expired', options: { ttlMs: 3000, leaseMs: 6000 }, held: [false, false] },
+  { key: 'default lease', options: { ttlMs: 3000 }, extendMs: 600_000, held: [true, true] },
   {
-    key: 'default lease',
-    options: { ttlMs: 3000 },
+    key: 'short lease',
+    options: { ttlMs: 3000, leaseMs: 30_000 },
     extendMs: 600_000,
     held: [true, true],
     ours: [true, false],
   },
 ]
 
-test('with a lease of twice its duration, a lock outlasts a block as with Redlock', async (t) => {
+test('unless its lease is shorter than its duration, a lock outlasts a block as with Redlock', async (t) => {
   const plan = JSON.stringify({ join: nodes[0].address, locks: BLOCKED, ...REDIS })
   const holder = spawn(process.execPath, [`${import.meta.dirname}/redlock-holder.mjs`, plan], {
     stdio: ['pipe', 'pipe', 'inherit'],
