@@ -8,8 +8,9 @@ import { createInterface } from 'node:readline'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { HEADERS_BYTES_MAX } from '../../src/host/network/links/parcel.ts'
 import { page } from '../docs/pages.ts'
-import { install } from './support/install.ts'
+import { addHearsay, install } from './support/install.ts'
 import { NEWEST } from './support/project.ts'
+import { freshState } from './support/state.ts'
 import { DATADOG, type Format, OTLP, SENTRY, type Span } from './support/trace-formats.ts'
 import { Receiver } from './support/traces.ts'
 
@@ -78,6 +79,8 @@ const PLAY_MS = 180_000
 const stops: (() => void)[] = []
 beforeAll(() => {
   for (const { folder } of SDKS) install(`${NEWEST}/${folder}`)
+  // So that it uses the version of the API that the vendors accept.
+  addHearsay(`${NEWEST}/vendors`)
 }, 600_000)
 afterAll(() => {
   for (const stop of stops) stop()
@@ -91,6 +94,7 @@ async function play({ folder, api, format }: Sdk, setup: string, further = {}) {
   const variables = {
     ...(await receiver.listen()),
     ...further,
+    ...freshState(),
     API: api,
     SETUP: file,
     OWN_HEADERS: JSON.stringify(OWN_HEADERS),

@@ -2,7 +2,7 @@
 
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { createInterface } from 'node:readline'
 import { rolldown } from 'rolldown'
 import { afterEach, beforeAll, expect, test } from 'vitest'
@@ -11,11 +11,14 @@ import { fetchProgram } from '../../scripts/matrix/tools.mjs'
 import { page } from '../docs/pages.ts'
 import { install } from './support/install.ts'
 import { NEWEST } from './support/project.ts'
+import { freshState } from './support/state.ts'
 import { Receiver } from './support/traces.ts'
 
 const FOLDER = `${NEWEST}/otel`
 /** Beside the packages, so that they are found. */
 const SETUP = `${FOLDER}/node_modules/instrumentation.mjs`
+const { dependencies } = JSON.parse(readFileSync(`${FOLDER}/package.json`, 'utf8'))
+const API_VERSION: string = dependencies['@opentelemetry/api']
 const NODE = [process.execPath, '--import', SETUP]
 const blockWith = (text: string) =>
   page('docs/guide/tracing.md').blocks.find(({ code }) => code.includes(text))?.code ?? ''
@@ -43,7 +46,7 @@ afterEach(() => {
 
 /** Runs the command as a worker and as a web server, and sends one request. `log` has their warnings. */
 async function order(receiver: Receiver, [program = '', ...words]: readonly string[]) {
-  const variables = await receiver.listen()
+  const variables = { ...(await receiver.listen()), ...freshState() }
   const log: string[] = []
   const start = async (env: object): Promise<string> => {
     const child = spawn(program, words, {
@@ -68,7 +71,7 @@ async function order(receiver: Receiver, [program = '', ...words]: readonly stri
 }
 
 /** One file with hearsay and its own copy of this API. The application keeps that of the SDK. */
-async function bundleWith(api: string): Promise<string> {
+async function bundleWith(api: string, version?: string): Promise<string> {
   const file = `${FOLDER}/node_modules/bundle.mjs`
   await using build = await rolldown({
     input: `${FOLDER}/import.mjs`,
@@ -80,6 +83,10 @@ async function bundleWith(api: string): Promise<string> {
           if (id !== '@opentelemetry/api') return null
           if (importer?.endsWith('import.mjs')) return false
           return this.resolve(api, `${FOLDER}/import.mjs`)
+        },
+        transform(code, id) {
+          const isVersion = version !== undefined && /api.dist.version\.mjs$/.test(id)
+          return isVersion ? code.replace(API_VERSION, version) : null
         },
       },
     ],
@@ -114,10 +121,11 @@ test('the tree of the manual has these spans', () => {
 
 test('each node warns once if its API is newer than that of the SDK', async () => {
   using receiver = new Receiver()
-  const log = await order(receiver, [...NODE, await bundleWith('opentelemetry-api-newer')])
+  // No release is newer than that of the SDK, and the API compares only the numbers.
+  const log = await order(receiver, [...NODE, await bundleWith('@opentelemetry/api', '1.999.0')])
   await expect.poll(() => receiver.tree('checkout')).toEqual(['checkout'])
   const warnings = log.filter((line) => line.includes('spans are lost'))
-  expect(warnings).toEqual(Array(2).fill(expect.stringContaining('1.9.1')))
+  expect(warnings).toEqual(Array(2).fill(expect.stringContaining(API_VERSION)))
 })
 
 test.each(['bun', 'deno'] as const)('under %s, one trace spans both processes', async (tool) => {

@@ -18,6 +18,7 @@ import { vi } from 'vitest'
 import { FRAMEWORKS_PAGE, programOf, root } from '../../docs/pages.ts'
 import { addHearsay, install } from './install.ts'
 import { NEWEST } from './project.ts'
+import { freshState } from './state.ts'
 
 const SOURCES = `${NEWEST}/frameworks`
 const PROJECT = `${root}build/frameworks`
@@ -114,6 +115,7 @@ export class App implements AsyncDisposable {
       ...{ NEXT_TELEMETRY_DISABLED: '1', NUXT_TELEMETRY_DISABLED: '1' },
       NODE_OPTIONS: `--require ${JSON.stringify(`${SOURCES}/note-sockets.cjs`)}`,
       SOCKETS: this.#sockets,
+      ...freshState(),
       ...settings,
     }
   }
