@@ -1,5 +1,6 @@
-// The usual settings of SvelteKit.
+// The usual settings of SvelteKit, with a server for Node.js.
 
+import adapter from '@sveltejs/adapter-node'
 import { sveltekit } from '@sveltejs/kit/vite'
 
-export default { plugins: [sveltekit()] }
+export default { plugins: [sveltekit({ adapter: adapter() })] }
