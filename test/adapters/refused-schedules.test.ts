@@ -190,6 +190,8 @@ describe('the start of Nest', () => {
   })
 
   test('fails for an interval, unless it is allowed', async () => {
+    // The oldest `@Interval` calls a function that Node.js no longer has.
+    if (IS_OLDEST) load('node:util').isString = (value: unknown) => typeof value === 'string'
     await expect(start(Interval('flush', HOUR_MS))).rejects.toThrow(
       '@Interval flush runs in each process',
     )

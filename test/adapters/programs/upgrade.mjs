@@ -4,6 +4,7 @@ import assert from 'node:assert/strict'
 import { EventEmitter, once } from 'node:events'
 import { after, test } from 'node:test'
 import { setImmediate as nextTurn } from 'node:timers/promises'
+import { promisify } from 'node:util'
 import { acknowledged, chatServer, connect, received, untilConnected } from './chat.mjs'
 
 const members = []
@@ -38,7 +39,8 @@ test('Socket.IO, in a namespace with the longest name that both accept', async (
     one.to('a').emit('event', SENT)
     assert.deepEqual(await received(one, [client]), [[[ARRIVED]]])
     assert.deepEqual(await acknowledged(one, SENT), [[0, ARRIVED]])
-    assert.deepEqual(await one.serverSideEmitWithAck('echo', SENT), [ARRIVED])
+    // Socket.IO 4.5 has no `serverSideEmitWithAck`.
+    assert.deepEqual(await promisify(one.serverSideEmit).call(one, 'echo', SENT), [ARRIVED])
     assert.deepEqual((await one.fetchSockets())[0].rooms, new Set([client.id, 'a']))
     assert.deepEqual(await spaces[1].adapter.allRooms(), new Set([client.id, 'a']))
     one.disconnectSockets()
