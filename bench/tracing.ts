@@ -77,12 +77,12 @@ async function costOf(pair: Pair, call: Call): Promise<number> {
   return ((cpuMs() - beforeMs) * 1000) / (BATCHES * BATCH_SIZE)
 }
 
-/** Without an exporter. The SDK's own copy of the API is older than hearsay's, so that one must register it. */
+/** Without an exporter. It registers with hearsay's copy of the API. */
 function registerSdk(): void {
   if (!existsSync(new URL('node_modules', SDK)))
     execFileSync('npm', ['ci', '--ignore-scripts', '--loglevel=error'], { cwd: SDK })
   const load = (name: string) => createRequire(SDK)(`@opentelemetry/${name}`)
-  trace.setGlobalTracerProvider(new (load('sdk-trace-base').BasicTracerProvider)())
+  trace.setGlobalTracerProvider(new (load('sdk-trace').TracerProvider)())
   context.setGlobalContextManager(
     new (load('context-async-hooks').AsyncLocalStorageContextManager)(),
   )

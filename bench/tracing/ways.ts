@@ -22,7 +22,8 @@ const tracer = trace.getTracer('shop')
 const ORDER = { item: 'tea' }
 
 export async function pairOf({ create, options, isByHand }: Way): Promise<Pair> {
-  const start = (name: string) => create({ name, bind: '127.0.0.1:0', logger: false, ...options })
+  const start = (name: string) =>
+    create({ name, label: 'bench-tracing', bind: '127.0.0.1:0', logger: false, ...options })
   const [web, worker] = [await start('web'), await start('worker')]
   await web.join(worker.address)
   const awaited = { count: 0, resolve: () => {} }

@@ -13,10 +13,10 @@ export async function startTracing(load, spans) {
     if (name.endsWith('order'))
       spans.push({ name, id: span.spanContext().spanId, parent: parent?.spanId })
   }
-  const { BasicTracerProvider } = sdkPart('sdk-trace-base')
+  const { TracerProvider } = sdkPart('sdk-trace')
   const { AsyncLocalStorageContextManager } = sdkPart('context-async-hooks')
   const spanProcessors = [{ onStart() {}, onEnd }]
-  trace.setGlobalTracerProvider(new BasicTracerProvider({ spanProcessors }))
+  trace.setGlobalTracerProvider(new TracerProvider({ spanProcessors }))
   context.setGlobalContextManager(new AsyncLocalStorageContextManager().enable())
   propagation.setGlobalPropagator(new (sdkPart('core').W3CTraceContextPropagator)())
   return (await load('adapters/otel')).openTelemetry()
