@@ -12,6 +12,7 @@ import { nodeCrypto } from './builtins.ts'
 import { flush } from './disk-file.ts'
 import { isThere, makeFolders } from './folders.ts'
 import { stateFolder, temporaryStateFolder } from './state-folder.ts'
+import { NEW_FILE } from './sync-mode.ts'
 
 /** Flags that follow no link, and do not wait for the other end of a pipe. */
 const PLAIN = constants.O_RDONLY | (constants.O_NOFOLLOW ?? 0) | (constants.O_NONBLOCK ?? 0)
@@ -37,7 +38,7 @@ export async function automaticKey(
 async function create(file: string): Promise<void> {
   const { randomBytes } = nodeCrypto()
   const draft = `${file}.${randomBytes(8).toString('hex')}`
-  const handle = await open(draft, 'wx', 0o600)
+  const handle = await open(draft, NEW_FILE, 0o600)
   try {
     await handle.writeFile(`${randomBytes(32).toString('base64')}\n`)
     await flush(handle, 'sync')

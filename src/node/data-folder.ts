@@ -32,6 +32,7 @@ import {
   refusalText,
   STATE_FILE,
 } from './state-file.ts'
+import { CAN_FSYNC } from './sync-mode.ts'
 
 export interface DataFolderOptions {
   readonly folder: string
@@ -180,7 +181,7 @@ async function beginRun(
   const isTransient = endsWithContainer(dirname(path))
   const opened = { path, durability, isTransient, book, kept: book.beginRun(wallMs) }
   if (durability === 'fsync' && !(await syncFolder(dirname(path)))) {
-    const text = 'this file system cannot sync a folder: a power failure can lose the newest writes'
+    const text = `${CAN_FSYNC ? 'this file system' : 'node --permission'} cannot sync a folder: a power failure can lose the newest writes`
     logger?.warn({ path }, text)
   }
   if (isDamaged)

@@ -9,6 +9,7 @@ import { dirname } from 'node:path'
 import type { DiskJob } from '../core/index.ts'
 import { codeOf } from '../host/base/thrown.ts'
 import type { Disk } from '../host/index.ts'
+import { APPEND, CAN_FSYNC, NEW_FILE } from './sync-mode.ts'
 
 const ONLY_OURS = 0o600
 /** File numbers have 64 bits on Windows, so two of them can round to the same `number`. */
@@ -66,7 +67,7 @@ export class DiskFile implements Disk {
       await rm(fresh, { force: true }).catch(() => {})
       throw error
     }
-    this.#file = await open(this.#path, 'a', ONLY_OURS)
+    this.#file = await open(this.#path, APPEND, ONLY_OURS)
     this.#opened = await stat(this.#path, EXACT)
     await syncFolder(dirname(this.#path))
   }
@@ -82,7 +83,7 @@ export class DiskFile implements Disk {
 export async function writeWhole(path: string, bytes: Uint8Array): Promise<void> {
   // Remove a leftover of a crash, or a foreign link or pipe, instead of writing to it.
   await rm(path, { force: true })
-  const file = await open(path, 'wx', ONLY_OURS)
+  const file = await open(path, NEW_FILE, ONLY_OURS)
   try {
     await file.writeFile(bytes)
     await flush(file, 'sync')
@@ -93,9 +94,10 @@ export async function writeWhole(path: string, bytes: Uint8Array): Promise<void>
 
 /**
  * Waits until a file is on the disk. The handles of Yarn's Plug'n'Play lack both methods, so their
- * descriptor is synced instead. The method comes first, since `node --permission` may allow only it.
+ * descriptor is synced instead.
  */
 export async function flush(file: FileHandle, method: 'sync' | 'datasync'): Promise<void> {
+  if (!CAN_FSYNC) return
   try {
     await file[method]()
   } catch (error) {
@@ -133,10 +135,11 @@ const NO_FOLDER_SYNC = new Set([
 
 /**
  * Syncs the names in a folder; without that, a power cut can undo the newest change of a name.
- * Returns false if the file system does not support it. Windows does not need it.
+ * Returns false if the file system or `node --permission` does not allow it. Windows does not need it.
  */
 export async function syncFolder(path: string, openFolder = open): Promise<boolean> {
   if (process.platform === 'win32') return true
+  if (!CAN_FSYNC) return false
   try {
     const folder = await openFolder(path, 'r')
     try {

@@ -17,6 +17,7 @@ import {
   writeSync,
 } from 'node:fs'
 import { nodeCrypto } from '../../node/builtins.ts'
+import { CAN_FSYNC, NEW_FILE } from '../../node/sync-mode.ts'
 import { CommandError, exits, reasonOf } from '../contract.ts'
 import { readSmall } from './bounded-file.ts'
 import { isOnReadOnlyMount } from './mounts.ts'
@@ -108,10 +109,10 @@ export function rewriteSecretFile(path: string, text: string): void {
 
 function writeWhole(path: string, text: string, dress: (temporary: string) => void): void {
   const temporary = `${path}.${nodeCrypto().randomBytes(6).toString('hex')}`
-  const file = openSync(temporary, 'wx', 0o600)
+  const file = openSync(temporary, NEW_FILE, 0o600)
   try {
     writeSync(file, text)
-    fsyncSync(file)
+    if (CAN_FSYNC) fsyncSync(file)
   } finally {
     closeSync(file)
   }
