@@ -10,8 +10,9 @@ const TOOLS = [
   'esbuild@0.28.2',
   '@vercel/ncc@0.45.0',
   'jest@30.5.2',
-  'ts-jest@29.4.15',
-  'typescript@5.9.3',
+  'ts-jest@29.4.16',
+  // ts-jest needs the API of the compiler that TypeScript 7 has dropped.
+  'typescript@6.0.3',
   '@types/node@26.6.13',
 ]
 /** Every bundle of esbuild in the format `esm` needs this if it contains a package in CommonJS. */
