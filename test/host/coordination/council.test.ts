@@ -253,3 +253,15 @@ test('a first seat that was paused while the other took over grants nothing when
   cluster.heal()
   expect(await lockAt(cluster, paused, 40_000)).toBe('ran')
 })
+
+test('a newcomer that cannot found a council ends a short call after the usual 2 s of a start', async () => {
+  await using cluster = await quiet({ nodes: 2 })
+  cluster.crash('n1')
+  cluster.kill('n2')
+  await cluster.run(300)
+  cluster.start('n2')
+  await cluster.run(800)
+  const fromMs = cluster.nowMs
+  expect(await lockAt(cluster, 'n2', 10)).toContain('could not begin')
+  expect(cluster.nowMs - fromMs).toBeLessThanOrEqual(2100)
+})

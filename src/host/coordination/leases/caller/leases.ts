@@ -109,7 +109,7 @@ export class Leases implements AttemptParts {
   readonly #votes: VoteQueue
   /** The calls that wait for the first term that this node learns. */
   readonly #awaitingTerm = new Set<() => void>()
-  #termDueMs: Millis | undefined
+  #firstAskedMs: Millis | undefined
   #iteration: Promise<void> | undefined
   #waitingCalls = 0
   /** When the first lock of this iteration of the event loop was called. */
@@ -342,12 +342,18 @@ export class Leases implements AttemptParts {
   }
 
   /** A healthy cluster has its council within this wait. After it, calls use their own limits, and name the cause. */
-  #awaitTerm(call: Call): Promise<unknown> | undefined {
-    const { clock } = this.host
-    this.#termDueMs ??= clock.now() + FIRST_TERM_MS
-    const timeoutMs = this.#termDueMs - clock.now()
+  async #awaitTerm(call: Call): Promise<void> {
+    this.#firstAskedMs ??= this.host.clock.now()
     this.council.doubt()
-    if (timeoutMs <= 0) return undefined
+    await this.#termUntil(call, this.#firstAskedMs + SETTLE_MS)
+    if ((this.council.obstacle?.kind ?? 'starting') === 'starting')
+      await this.#termUntil(call, this.#firstAskedMs + FIRST_TERM_MS)
+  }
+
+  #termUntil(call: Call, atMs: Millis): Promise<unknown> | undefined {
+    const { clock } = this.host
+    const timeoutMs = atMs - clock.now()
+    if (timeoutMs <= 0 || this.council.term !== undefined) return undefined
     const begin = ({ resolve }: Settle<void>) => {
       this.#awaitingTerm.add(resolve)
       return () => void this.#awaitingTerm.delete(resolve)
