@@ -117,7 +117,8 @@ export class Judge {
     const { by, beganMs, endedMs, keepsTtl } = run
     if (!by.isLost || next === undefined || beganMs > by.exitMs || endedMs < by.exitMs) return
     // A first seat of two is a quorum alone, so its last grants may be lost with it. The others then wait for a default lease.
-    const isKnown = !this.#lostInTie.includes(by) || beganMs + RECORD_MS < by.exitMs
+    const hasSpread = !this.#lostInTie.includes(by) || beganMs + RECORD_MS < by.exitMs
+    const isKnown = hasSpread && !this.#scene.fleet.isWipedOut
     const freeMs =
       keepsTtl && isKnown ? beganMs + HANDLE_TTL_MS : by.exitMs + this.#scene.leaseMs / 2
     const what = `${by.id} is lost at ${timeOf(by.exitMs)}, and ${next.by.id} begins at ${timeOf(next.beganMs)}`
