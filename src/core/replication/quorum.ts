@@ -7,6 +7,7 @@
 // second, the newer half counts as a majority. Invariant: only members that are living now count. A
 // failed member and its replacement would otherwise both count.
 
+import { askAgainMs } from '../base/waits.ts'
 import type { CommandId, Millis, Outcome, Quorum } from '../contract/io.ts'
 import { done } from '../kernel/port/parts.ts'
 import type { Member } from '../kernel/swim/member.ts'
@@ -28,12 +29,11 @@ type Uses = Exclude<Group, 'ring'>
 const FIRST_ASK_MS = 12
 /** A write for a second member waits so long for a receipt instead. That covers its pace, and a repair by the ring. */
 const RECEIPT_MS = 250
+/** The pause between two questions is half of the time that a write has waited, within these limits. */
 const ASK_EVERY_MS = 60
+const ASK_SLOWLY_MS = 500
 /** After so many questions without success, the member is compared with. */
 const QUESTIONS = 2
-/** After so many tries, members are asked less often. */
-const TRIES_FAST = 5
-const ASK_SLOWLY_MS = 500
 /** A command waits this long for more than half of the members. Then the newer half is enough. */
 const HALF_AFTER_MS = 500
 /** More members are asked than needed, in case some are slow. */
@@ -204,10 +204,15 @@ export function quorumTick(parts: PacketParts<Uses>): void {
   if (waits.groups.size === 0) return
   const due = [...waits.groups].filter((group) => isDue(parts, group))
   const lacking = new Set(due.flatMap((group) => toAsk(parts, group)))
-  let tries = Number.POSITIVE_INFINITY
-  for (const member of lacking) tries = Math.min(tries, ask(parts, member))
-  const every = tries <= TRIES_FAST || due.length === 0 ? ASK_EVERY_MS : ASK_SLOWLY_MS
-  expectTask(parts, 'quorum', Math.min(parts.now + every, untilMs))
+  for (const member of lacking) ask(parts, member)
+  const everyMs = due.length === 0 ? ASK_EVERY_MS : pauseAfterAsking(parts, due)
+  expectTask(parts, 'quorum', Math.min(parts.now + everyMs, untilMs))
+}
+
+function pauseAfterAsking({ awareness, now }: StateFacts, due: readonly QuorumGroup[]): Millis {
+  const waitedMs = Math.min(...due.map(({ waits }) => now - (waits[0]?.sinceMs ?? now)))
+  const usualMs = Math.min(ASK_SLOWLY_MS, Math.max(ASK_EVERY_MS, waitedMs / 2))
+  return askAgainMs({ graceMs: awareness.graceMs(now) }, usualMs)
 }
 
 /** While receipts end the waits for a second member, questions would only add packets. */
@@ -234,8 +239,7 @@ function toAsk(
   return silent.slice(0, Math.ceil((needed - acked) * SPARE) + 1)
 }
 
-/** Asks a member. Returns the number of questions since its last progress. */
-function ask(parts: PacketParts<Uses>, member: Member): number {
+function ask(parts: PacketParts<Uses>, member: Member): void {
   const { owned, shared, asksByName } = parts.state
   const held = (owned?.heldBy(member.name) ?? 0) + (shared?.heldBy(member.name) ?? 0)
   const before = asksByName.get(member.name)
@@ -243,5 +247,4 @@ function ask(parts: PacketParts<Uses>, member: Member): number {
   asksByName.set(member.name, { held, tries })
   if (tries <= QUESTIONS) askForAcknowledgement(parts, member)
   else compareWith(parts, member)
-  return tries
 }

@@ -285,6 +285,17 @@ describe('the next holder', () => {
     expect([priceAt(n1), cluster.nowMs - fromMs < 500]).toEqual([5, true])
   })
 
+  test('does not compare with all members while the writes of a living holder are late', async () => {
+    const { cluster, n1, n2 } = await started(12)
+    const comparisons = () => n2.metrics().state_syncs_total ?? 0
+    await cluster.complete(n2.lock('tea', () => {}))
+    const holding = n1.lock('tea', () => void raise(n1, { acks: 1 }))
+    await cluster.complete(holding.then(() => cluster.after(0, () => cluster.freeze('n1', 1000))))
+    const before = comparisons()
+    expect(await cluster.complete(n2.lock('tea', () => priceAt(n2)))).toBe(1)
+    expect(comparisons() - before).toBeLessThan(11)
+  })
+
   test('does not begin without the writes of a living holder, and names the cause', async () => {
     const { cluster, n1, n2 } = await started(3)
     await cluster.complete(n2.lock('tea', () => {}))

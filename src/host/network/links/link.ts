@@ -371,8 +371,8 @@ export class Link {
     const dueMs = Math.max(awaitingSinceMs, heardMs) + silenceMs(this.#parts.paths, CHECK_AFTER_MS)
     const atMs = Math.max(dueMs, this.#nextCheckMs)
     if (nowMs < atMs) return this.#lookBy(atMs)
-    this.#nextCheckMs = nowMs + CHECK_EVERY_MS
-    this.#parts.paths.check(this.name)
+    if (this.#parts.paths.checkSilent(this.name)) this.#nextCheckMs = nowMs + CHECK_EVERY_MS
+    else this.#lookBy(nowMs + CHECK_AFTER_MS)
   }
 
   /** Only a message reveals that the member has restarted, or has given the session up. */

@@ -6,6 +6,7 @@
 // connections at once. A member that restarts refuses them, which delays nobody and so raises no doubt.
 // Such a member is merely late, which `lateness.ts` judges.
 
+import { TokenBucket } from '../../../core/base/token-bucket.ts'
 import { answerWaitMs, type OwnLag, pauseMs } from '../../../core/base/waits.ts'
 import type { Address, Millis, StreamId } from '../../../core/index.ts'
 import type { Settle } from '../../base/async/waiting.ts'
@@ -75,6 +76,8 @@ const RETRY_MS_MAX = 4000
 const PING_EVERY_MS = 2000
 /** An answered ping counts for this time, since single ones get lost. */
 const ANSWER_KEPT_MS = 15_000
+/** In an overload many connections are silent, and each dial makes two members busier. */
+const SILENCE_CHECKS = { burst: 6, perSecond: 0.2 }
 
 export class Paths implements OwnLag {
   readonly lateness: Lateness
@@ -85,6 +88,7 @@ export class Paths implements OwnLag {
   readonly #waiters = new Set<Waiter>()
   readonly #listeners: ((name: string) => void)[] = []
   readonly #lateListenersByName = new Map<string, Set<() => void>>()
+  readonly #silenceChecks = new TokenBucket(SILENCE_CHECKS.burst, SILENCE_CHECKS.perSecond)
   #isStopped = false
 
   constructor(parts: PathsParts) {
@@ -207,6 +211,14 @@ export class Paths implements OwnLag {
     const stream = nextStream()
     this.#follow(stream, name, this.#rowByName.has(name) ? 2 * LATE_MS : LATE_MS, true, onEnd)
     transport.open(stream, address)
+  }
+
+  /** Checks the path of a silent connection. False if too many checks in a row have found their paths working. */
+  checkSilent(name: string): boolean {
+    const isAllowed =
+      this.doubted().length > 0 || this.#silenceChecks.spend(this.#parts.clock.now())
+    if (isAllowed) this.check(name)
+    return isAllowed
   }
 
   /** Handles an input of the transport that belongs to no link; false unless it belongs to a check. */

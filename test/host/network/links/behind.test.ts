@@ -43,6 +43,29 @@ test('members with turns of 400 ms do not dial each other for late answers', asy
   expect(await costOf(cluster, 'streams_dialled_total', ask)).toBeLessThan(0.15)
 })
 
+test('a healthy member checks only a few paths if all others answer late', async () => {
+  await using cluster = await connected(20)
+  const caller = cluster.node('n1')
+  const dials = () => caller.metrics().streams_dialled_total ?? 0
+  const before = dials()
+  for (const name of cluster.names.slice(1)) cluster.freeze(name, 450)
+  await cluster.complete(caller.query('work'))
+  expect(dials() - before).toBeLessThanOrEqual(6)
+})
+
+test('a write that no member confirms asks less and less often', async () => {
+  await using cluster = await connected(20)
+  const writer = cluster.node('n1')
+  const packets = () => writer.metrics().packets_sent_total ?? 0
+  for (const name of cluster.names.slice(1)) cluster.freeze(name, 3000)
+  const writing = writer.state.map('stock').set('tea', 1)
+  await cluster.run(1000)
+  const before = packets()
+  await cluster.run(1000)
+  expect(packets() - before).toBeLessThan(90)
+  await cluster.complete(writing)
+})
+
 test('a member with turns of 100 ms avoids a broken path within 1.5 s', async () => {
   await using cluster = await connected(4)
   await slowDown(cluster, 100)

@@ -20,6 +20,8 @@ import { Run, type RunParts } from './run.ts'
 
 /** The time for an answer doubles so often after undecided rounds, since members may only be busy. */
 const DOUBLINGS_MAX = 2
+/** Seats that change their term give no votes for about so many of their answers. Further bids would only slow them. */
+const ANSWERS_OF_CHANGE = 6
 /** A lock asks this often on its turn, since the release may not have reached all seats. */
 const ROUNDS_BESIDE_RIVAL = 4
 /**
@@ -100,6 +102,7 @@ export class Attempt {
       const run = this.#run ?? new Run(this.#parts, call, leaseMs)
       this.#run = run
       const askMs = ASK_MS * 2 ** Math.min(doublings, DOUBLINGS_MAX)
+      const askedMs = clock.now()
       const verdict = await run.take(yields, { askMs, isOrdered: kind !== 'lock' || isTry })
       if (verdict.kind === 'won') return { kind: 'won', run }
       if (verdict.kind === 'lost' && verdict.first !== 'nothing') this.#first = verdict.first
@@ -112,8 +115,10 @@ export class Attempt {
       this.#lastMiss = this.#missOf(verdict)
       if (clock.now() >= endMs) break
       if (verdict.kind === 'too-few') doublings++
+      const roundMs = clock.now() - askedMs
+      const answerMs = roundMs < askMs ? roundMs : 0
       if (verdict.kind !== 'again' || rounds >= ROUNDS_BESIDE_RIVAL)
-        await this.#parts.pausesOf(call).pause(this.#pauseMs(verdict, rounds), call)
+        await this.#parts.pausesOf(call).pause(this.#pauseMs(verdict, rounds, answerMs), call)
     }
     return this.#lastMiss ?? { kind: 'undecided' }
   }
@@ -197,10 +202,11 @@ export class Attempt {
   }
 
   /** With equal pauses, two runs would meet again. */
-  #pauseMs(verdict: Verdict, rounds: number): Millis {
+  #pauseMs(verdict: Verdict, rounds: number, answerMs: Millis): Millis {
     if (verdict.kind === 'lost' && this.#wait.call.isTry) return this.#answerMs / 2
     if (verdict.kind === 'lost' && this.#options.line !== 'none') return this.#losses
-    const halfMs = backOffMs(rounds, PAUSE_MS_MIN, PAUSE_MS_MAX) / 2
+    const changeMs = verdict.kind === 'too-few' ? ANSWERS_OF_CHANGE * answerMs : 0
+    const halfMs = backOffMs(rounds, Math.max(PAUSE_MS_MIN, changeMs), PAUSE_MS_MAX) / 2
     return halfMs + this.#parts.random.below(halfMs)
   }
 }

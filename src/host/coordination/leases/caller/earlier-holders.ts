@@ -4,6 +4,7 @@
 // with a resolved write, so this node catches up with all. That also shows that a mark names writes which no member has.
 // Invariant: a holder begins without the writes of a mark only if their writer is gone, or if this node refuses them.
 
+import { giveUpMs, silenceMs } from '../../../../core/base/waits.ts'
 import { isLiving, type WriteMark } from '../../../../core/index.ts'
 import { ENDED } from '../../../base/async/on-abort.ts'
 import { pause } from '../../../base/async/waiting.ts'
@@ -13,6 +14,8 @@ import { isLoss, type Loss, type Trace, type TraceRow, type Traces } from '../pr
 
 /** The usual time for writes to arrive, and for healthy members to answer. */
 const PROMPT_MS = 250
+/** A catch-up costs every member. The writes of a living member are only late, unless it has lost them in a restart. */
+const LIVING_MS = 3000
 /** Silent members answer or fail within about this time. */
 const WAIT_MS = 5000
 
@@ -71,10 +74,12 @@ export class EarlierHolders {
   async #awaitMarks(marks: readonly WriteMark[]): Promise<boolean> {
     const { host, writes } = this.#parts
     if (marks.length === 0) return true
-    const arrivals = Promise.all(marks.map((mark) => writes.arrival(mark, mark.name, WAIT_MS)))
+    const waitMs = giveUpMs(host.paths, WAIT_MS)
+    const arrivals = Promise.all(marks.map((mark) => writes.arrival(mark, mark.name, waitMs)))
     const ended = new AbortController()
     const catchUp = async () => {
-      await pause(host.clock, PROMPT_MS, ended.signal)
+      const usualMs = marks.every((mark) => this.#lives(mark)) ? LIVING_MS : PROMPT_MS
+      await pause(host.clock, silenceMs(host.paths, usualMs), ended.signal)
       return (!ended.signal.aborted && (await writes.catchUp(WAIT_MS))) || arrivals
     }
     const outcome = await Promise.race([arrivals, catchUp()]).finally(() => ended.abort(ENDED))
