@@ -12,7 +12,8 @@ export const system = join(folder, 'debian')
 
 const ENV = {
   HOME: '/root',
-  TMPDIR: '/tmp',
+  // Debian's Wine aborts if this is set.
+  TMPDIR: undefined,
   XDG_RUNTIME_DIR: '/tmp',
   LC_ALL: 'C.UTF-8',
   WINEDEBUG: '-all',
