@@ -312,7 +312,7 @@ function makeLeases(host: TableHost, parts: CoordinationParts): Leases {
   const claims = new Claims({ budget: tableBudget(parts.limits), hasExited, latestMs })
   const [runs, tokens] = [new Runs(host.processId), new Tokens(host.clock)]
   const { writes } = parts.messenger
-  const traces = new Traces(host.processId, () => ++claims.version)
+  const traces = new Traces(host.clock, host.processId, () => ++claims.version)
   const unreported = new UnreportedRuns({ host, claims, traces })
   const records = new ClaimRecords({ host, claims, runs, traces, unreported })
   const onColdStart = () => parts.rows.resumeAfterFullStop()

@@ -6,8 +6,9 @@
 import type { Clock } from '../../base/clock.ts'
 import { hashOf } from '../../base/rendezvous.ts'
 
-/** The marks of earlier keys merge into one floor. A token below it costs a repeated vote. */
+/** After so many keys, or an hour, the marks of earlier keys merge into one floor. A token below it costs a repeated vote. */
 const MARKS_MAX = 10_000
+const MARKS_KEPT_US = 3_600_000_000
 
 interface Mark {
   token: number
@@ -52,6 +53,7 @@ export class Tokens {
     if (token <= Math.max(before, this.#floor)) return false
     this.hear(token)
     this.onRise?.(token)
+    if (token > this.#earlierHighest + MARKS_KEPT_US) this.#retireMarks()
     if (this.#marks.set(hash, { token, before }).size === MARKS_MAX) this.#retireMarks()
     return true
   }

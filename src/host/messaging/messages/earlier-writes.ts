@@ -135,7 +135,7 @@ export class EarlierWrites {
   }
 
   /** Resolves with whether this node has fetched all that the living members held, or so many of them, in time. */
-  async catchUp(timeoutMs: Millis, peers: number | 'all' = 'all'): Promise<boolean> {
+  async catchUp(timeoutMs: Millis, peers: number | 'all' | 'majority' = 'all'): Promise<boolean> {
     const command = { kind: 'state-sync', peers, timeoutMs } as const
     const { synced, needed } = await this.#parts.commands.ask(command, 'synced')
     return synced >= needed

@@ -63,6 +63,12 @@ describe('a seat', () => {
     expect([9, 10].map((token) => tokens.admit('k', token))).toEqual([false, true])
   })
 
+  test('merges the marks of keys that are hours old into its floor', () => {
+    const { tokens } = tokensAt()
+    for (const hours of [1, 3, 5]) tokens.admit(`key ${hours}`, hours * 3_600_000_000)
+    expect([3, 4].map((hours) => tokens.admit('new', hours * 3_600_000_000))).toEqual([false, true])
+  })
+
   test('refuses an old token also after 50,000 further keys', () => {
     const { tokens } = tokensAt()
     const keys = Array.from({ length: 50_000 }, (_, at) => `key ${at}`)

@@ -49,7 +49,7 @@ test('a healthy member checks only a few paths if all others answer late', async
   const dials = () => caller.metrics().streams_dialled_total ?? 0
   const before = dials()
   for (const name of cluster.names.slice(1)) cluster.freeze(name, 450)
-  await cluster.complete(caller.query('work'))
+  await cluster.complete(Promise.resolve(caller.query('work')))
   expect(dials() - before).toBeLessThanOrEqual(6)
 })
 

@@ -2,15 +2,24 @@
 //
 // A mark needs only its own writes, from whichever member has them. After a loss, any one member may be the only one
 // with a resolved write, so this node catches up with all. That also shows that a mark names writes which no member has.
+// Seats forget traces after a day, in which this node may have been cut off. So it catches up with a majority before
+// it takes a key, unless it has done so within half of that time.
 // Invariant: a holder begins without the writes of a mark only if their writer is gone, or if this node refuses them.
 
 import { giveUpMs, silenceMs } from '../../../../core/base/waits.ts'
-import { isLiving, type WriteMark } from '../../../../core/index.ts'
+import { isLiving, type Millis, type WriteMark } from '../../../../core/index.ts'
 import { ENDED } from '../../../base/async/on-abort.ts'
 import { pause } from '../../../base/async/waiting.ts'
 import type { EarlierWrites } from '../../../messaging/messages/earlier-writes.ts'
 import type { TableHost } from '../../hand-over/table.ts'
-import { isLoss, type Loss, type Trace, type TraceRow, type Traces } from '../protocol/traces.ts'
+import {
+  isLoss,
+  type Loss,
+  TRACE_KEPT_MS,
+  type Trace,
+  type TraceRow,
+  type Traces,
+} from '../protocol/traces.ts'
 
 /** The usual time for writes to arrive, and for healthy members to answer. */
 const PROMPT_MS = 250
@@ -27,9 +36,12 @@ export interface EarlierHoldersParts {
 
 export class EarlierHolders {
   readonly #parts: EarlierHoldersParts
+  /** By the wall clock, which goes on while a machine sleeps. */
+  #caughtUpMs: Millis
 
   constructor(parts: EarlierHoldersParts) {
     this.#parts = parts
+    this.#caughtUpMs = this.#wallMs
   }
 
   /**
@@ -38,7 +50,25 @@ export class EarlierHolders {
    */
   await(key: string): Promise<readonly Trace[] | undefined> | undefined {
     const rows = this.#parts.traces.rowsOf(key).filter((row) => !this.#isSeen(row))
-    return rows.length === 0 ? undefined : this.#await(key, rows)
+    if (this.#wallMs < this.#caughtUpMs + TRACE_KEPT_MS / 2)
+      return rows.length === 0 ? undefined : this.#await(key, rows)
+    return this.#awaitForgotten().then((isDone) => (isDone ? this.#await(key, rows) : undefined))
+  }
+
+  get #wallMs(): Millis {
+    const { clock } = this.#parts.host
+    return clock.now() + clock.wallOffset()
+  }
+
+  /** Without a majority, only a fetch that is still running holds the key up. */
+  async #awaitForgotten(): Promise<boolean> {
+    const { host, writes } = this.#parts
+    const beganMs = this.#wallMs
+    const hasCaughtUp = await writes.catchUp(WAIT_MS, 'majority')
+    if (!hasCaughtUp && writes.reads.isFetching?.((name) => !host.paths.isDoubted(name)))
+      return false
+    this.#caughtUpMs = beganMs
+    return true
   }
 
   #isSeen(row: TraceRow): boolean {

@@ -5,9 +5,12 @@
 // Keys share a few buckets, so that a released key needs no memory of its own. A bucket keeps the last trace of each
 // writer. A caller tells each seat how far it has read a bucket, and receives only what has changed. If no holder has
 // written state or crashed, the table stays empty, and messages have none of these fields.
+//
+// A trace is kept for a day. Copies carry its age, so a new seat does not keep it longer.
 
 import { BoundedMap } from '../../../../core/base/bounded-map.ts'
-import type { WriteMark } from '../../../../core/index.ts'
+import type { Millis, WriteMark } from '../../../../core/index.ts'
+import type { Clock } from '../../../base/clock.ts'
 import { fieldsOf, listOf, numberOf, textOf } from '../../../base/fields.ts'
 import { hashOf } from '../../../base/rendezvous.ts'
 import { feedOf, readMark } from '../../../messaging/messages/earlier-writes.ts'
@@ -17,6 +20,8 @@ const BUCKETS = 64
 /** A bucket forgets the writer that has been quiet for the longest time. */
 const TRACES_MAX = 256
 const SEATS_MAX = 16
+export const TRACE_KEPT_MS = 86_400_000
+const SWEEP_EVERY_MS = 3_600_000
 
 /** A run of a member that has ended without a report, so that it may have written anything. */
 export interface Loss {
@@ -34,6 +39,7 @@ export interface TraceRow {
   readonly bucket: number
   readonly trace: Trace
   readonly version: number
+  readonly sinceMs: Millis
   /** This node need not wait for it any more. */
   isSeen: boolean
 }
@@ -43,6 +49,7 @@ export interface TraceNews {
   readonly bucket: number
   readonly cursor: string
   readonly traces: readonly Trace[]
+  readonly agesMs: readonly Millis[]
 }
 
 export type Cursors = Readonly<Record<string, unknown>>
@@ -51,13 +58,16 @@ const bucketOf = (key: string) => (hashOf(key).low >>> 0) % BUCKETS
 const NONE: readonly never[] = []
 
 export class Traces {
+  readonly #clock: Pick<Clock, 'now'>
   readonly #processId: string
   readonly #nextVersion: () => number
   readonly #buckets = new Map<number, BoundedMap<string, TraceRow>>()
   readonly #cursorsBySeat = new BoundedMap<string, Map<number, string>>(SEATS_MAX)
+  #sweepMs = Number.NEGATIVE_INFINITY
 
   /** The council copies traces together with claims, so both count their versions together. */
-  constructor(processId: string, nextVersion: () => number) {
+  constructor(clock: Pick<Clock, 'now'>, processId: string, nextVersion: () => number) {
+    this.#clock = clock
     this.#processId = processId
     this.#nextVersion = nextVersion
   }
@@ -66,13 +76,29 @@ export class Traces {
     for (const trace of traces) this.keep(bucketOf(key), trace)
   }
 
-  keep(bucket: number, trace: Trace): void {
+  keep(bucket: number, trace: Trace, ageMs: Millis = 0): void {
+    const nowMs = this.#clock.now()
+    if (nowMs >= this.#sweepMs) this.#sweep(nowMs)
+    if (ageMs >= TRACE_KEPT_MS) return
     const rows = this.#buckets.get(bucket) ?? new BoundedMap(TRACES_MAX)
     const id = isLoss(trace) ? `loss ${trace.name}` : feedOf(trace)
     const before = rows.get(id)
     if (before !== undefined && !isLater(trace, before.trace)) return
-    rows.setNewest(id, { bucket, trace, version: this.#nextVersion(), isSeen: false })
+    const [version, sinceMs] = [this.#nextVersion(), nowMs - ageMs]
+    rows.setNewest(id, { bucket, trace, version, sinceMs, isSeen: false })
     this.#buckets.set(bucket, rows)
+  }
+
+  ageOf({ sinceMs }: TraceRow): Millis {
+    return Math.min(TRACE_KEPT_MS, Math.floor(this.#clock.now() - sinceMs))
+  }
+
+  #sweep(nowMs: Millis): void {
+    this.#sweepMs = nowMs + SWEEP_EVERY_MS
+    for (const [bucket, rows] of this.#buckets) {
+      for (const [id, row] of rows) if (this.ageOf(row) === TRACE_KEPT_MS) rows.delete(id)
+      if (rows.size === 0) this.#buckets.delete(bucket)
+    }
   }
 
   /** The rows that concern a key. */
@@ -108,14 +134,15 @@ export class Traces {
       const since = (process === this.#processId && Number(version)) || 0
       const rows = this.#rowsIn(bucket).filter((row) => row.version > since)
       const cursor = `${this.#processId} ${rows.at(-1)?.version}`
-      return rows.length === 0 ? [] : { bucket, cursor, traces: rows.map(({ trace }) => trace) }
+      const [traces, agesMs] = [rows.map(({ trace }) => trace), rows.map((row) => this.ageOf(row))]
+      return rows.length === 0 ? [] : { bucket, cursor, traces, agesMs }
     })
     return news.length === 0 ? undefined : news
   }
 
   hear(seat: string, news: readonly TraceNews[] = NONE): void {
-    for (const { bucket, cursor, traces } of news) {
-      for (const trace of traces) this.keep(bucket, trace)
+    for (const { bucket, cursor, traces, agesMs } of news) {
+      for (const [at, trace] of traces.entries()) this.keep(bucket, trace, agesMs[at])
       const cursors = this.#cursorsBySeat.get(seat) ?? new Map<number, string>()
       this.#cursorsBySeat.set(seat, cursors.set(bucket, cursor))
     }
@@ -143,10 +170,17 @@ export function readTrace(value: unknown): Trace {
 
 export const readBucket = (value: unknown): number => Math.floor(numberOf(value, 0, BUCKETS - 1))
 
+export const readAge = (value: unknown): Millis => numberOf(value, 0, TRACE_KEPT_MS)
+
 export function readNews(value: unknown): readonly TraceNews[] | undefined {
   if (value === undefined) return undefined
   return listOf(value, BUCKETS).map((one) => {
-    const { bucket, cursor, traces } = fieldsOf(one)
-    return { bucket: readBucket(bucket), cursor: textOf(cursor), traces: readTraces(traces) ?? [] }
+    const { bucket, cursor, traces, agesMs } = fieldsOf(one)
+    return {
+      bucket: readBucket(bucket),
+      cursor: textOf(cursor),
+      traces: readTraces(traces) ?? [],
+      agesMs: listOf(agesMs, 2 * TRACES_MAX).map(readAge),
+    }
   })
 }

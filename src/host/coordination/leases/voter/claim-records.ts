@@ -7,7 +7,7 @@ import type { TableHost } from '../../hand-over/table.ts'
 import { readClaim, writeClaim } from '../protocol/claim-messages.ts'
 import type { Claim, Claims } from '../protocol/claims.ts'
 import type { Runs } from '../protocol/runs.ts'
-import { readBucket, readTrace, type Traces } from '../protocol/traces.ts'
+import { readAge, readBucket, readTrace, type Traces } from '../protocol/traces.ts'
 import type { UnreportedRuns } from './unreported-runs.ts'
 
 export interface ClaimRecordsParts {
@@ -34,11 +34,14 @@ export class ClaimRecords implements Records {
   page(since: number): Page {
     const nowMs = this.#parts.host.clock.now()
     const { claims } = this.#parts.claims.changes(since, PAGE_ROWS_MAX, nowMs)
-    const changed = [...claims, ...this.#parts.traces.changes(since)]
+    const { traces } = this.#parts
+    const changed = [...claims, ...traces.changes(since)]
       .sort((one, other) => one.version - other.version)
       .slice(0, PAGE_ROWS_MAX)
     const rows = changed.map((row) =>
-      'trace' in row ? { bucket: row.bucket, trace: row.trace } : writeClaim(row, nowMs),
+      'trace' in row
+        ? { bucket: row.bucket, trace: row.trace, ageMs: traces.ageOf(row) }
+        : writeClaim(row, nowMs),
     )
     return { rows, version: changed[PAGE_ROWS_MAX - 1]?.version ?? this.#parts.claims.version }
   }
@@ -46,9 +49,9 @@ export class ClaimRecords implements Records {
   merge(rows: readonly unknown[]): void {
     const nowMs = this.#parts.host.clock.now()
     for (const row of rows) {
-      const { bucket, trace } = fieldsOf(row)
+      const { bucket, trace, ageMs } = fieldsOf(row)
       if (trace === undefined) this.#keep(readClaim(row, nowMs), nowMs)
-      else this.#parts.traces.keep(readBucket(bucket), readTrace(trace))
+      else this.#parts.traces.keep(readBucket(bucket), readTrace(trace), readAge(ageMs))
     }
   }
 
