@@ -59,6 +59,7 @@ declare module '@sentry/node'
 declare module 'croner'
 declare module 'dd-trace'
 declare module 'dd-trace/register.js'
+declare module 'import-in-the-middle/register-hooks.mjs'
 declare module 'pg'
 declare module 'fastify' {
   type Reply = { code(status: number): Reply; send(text: string): Reply }
