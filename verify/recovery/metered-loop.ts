@@ -1,7 +1,7 @@
 // The event loop of a virtual process whose work takes CPU time. It runs one callback at a time, and then
 // waits until the quota has covered that callback's inputs and outputs.
 //
-// An iteration has the phases of libuv: timers, sockets, immediates. As in Node.js 20, it reads at most
+// An iteration has the phases of libuv: timers, sockets, immediates. As in Node.js, it reads at most
 // 32 datagrams and accepts one connection. So a process that is behind has queues, and its timers overtake them.
 
 import type { Tallies } from './application.ts'
