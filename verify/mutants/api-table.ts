@@ -76,15 +76,6 @@ const rows: readonly Row[] = [
     replace: 'true',
   },
   {
-    name: 'stall-renews-the-allowance',
-    situation: { workloads: ['slow-member'], nodes: 3, delayMs: 0.5, faults: [] },
-    defect: 'counts from zero while an owner stalls',
-    aim: 'delivery',
-    file: 'host/coordination/counts/kept-counts.ts',
-    find: 'REPLICAS = 2',
-    replace: 'REPLICAS = 1',
-  },
-  {
     name: 'requests-keep-their-turn',
     situation: { workloads: ['routes'], faults: [['scale-up', 8000, 0]] },
     defect: 'sends all requests to one member',
@@ -354,6 +345,25 @@ export const apiMutants: readonly Mutant[] = [
         file: 'host/messaging/requests/handlers.ts',
         find: 'sender.returnPath(from)',
         replace: '{ send: (bytes, settle) => this.#parts.sender.pass(from, bytes, settle) }',
+      },
+    ],
+  },
+  {
+    name: 'stall-renews-the-allowance',
+    situation: { workloads: ['slow-member'], nodes: 3, delayMs: 0.5, faults: [] },
+    defect: 'counts from zero while an owner stalls',
+    aim: 'delivery',
+    // A spent count has a second copy, and an entry on all members.
+    patches: [
+      {
+        file: 'host/coordination/counts/kept-counts.ts',
+        find: 'REPLICAS = 2',
+        replace: 'REPLICAS = 1',
+      },
+      {
+        file: 'host/coordination/counts/kept-counts.ts',
+        find: 'this.lasting.follow(key, row)',
+        replace: 'undefined',
       },
     ],
   },
