@@ -66,7 +66,13 @@ function jest(project, isEsm) {
   write('package.json', { type: isEsm ? 'module' : 'commonjs', jest: { preset } })
   const modules = isEsm ? { module: 'esnext', moduleResolution: 'bundler' } : { module: 'commonjs' }
   write('tsconfig.json', {
-    compilerOptions: { ...modules, target: 'es2022', esModuleInterop: true, strict: true },
+    compilerOptions: {
+      ...modules,
+      target: 'es2022',
+      esModuleInterop: true,
+      strict: true,
+      types: ['node'],
+    },
   })
   const flags = isEsm ? ['--experimental-vm-modules'] : []
   const words = [

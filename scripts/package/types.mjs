@@ -62,7 +62,7 @@ const PROJECTS = {
   'require, node16': ['commonjs', { module: 'node16', moduleResolution: 'node16' }, true],
   'require, node10': ['commonjs', { module: 'commonjs', moduleResolution: 'node10' }, false],
 }
-export const OLD_COMPILERS = ['5.2.2', '5.9.3']
+export const OLD_COMPILERS = ['5.6.3', '6.0.3']
 
 /** Checks each project with each compiler; old ones come from the package registry. */
 export function checkTypes(consumer, oldVersions) {
