@@ -51,7 +51,7 @@ export const serve = serveAgent
 export const others = [graphql, health, limits, flexible, mqemitter, next, once, otel, socketio]
 `
 
-/** By name: the kind of package, its compiler options, and whether TypeScript 7 still has them. */
+/** By name: the kind of package, its compiler options, and whether TypeScript 6 still takes them. */
 const PROJECTS = {
   'import, nodenext': ['module', { module: 'nodenext', moduleResolution: 'nodenext' }, true],
   'import, a bundler and the DOM': [
@@ -86,7 +86,7 @@ export function checkTypes(consumer, oldVersions) {
     writeProject(project, type, options)
     for (const compiler of compilers) {
       const { version } = JSON.parse(readFileSync(join(compiler, 'package.json'), 'utf8'))
-      if (!isKept && Number.parseInt(version, 10) >= 7) continue
+      if (!isKept && Number.parseInt(version, 10) >= 6) continue
       step(`types: ${name}, TypeScript ${version}`, () => {
         run('node', [join(compiler, 'bin', 'tsc'), '-p', '.'], project)
       })
