@@ -1,6 +1,7 @@
 // One worker: counts visits together with all others. It runs under main.mjs and under PM2.
 
 import { createServer } from 'node:http'
+import { Server } from 'node:net'
 import { createNode } from 'hearsay'
 
 const { PORT = '3000' } = process.env
@@ -22,7 +23,8 @@ server.listen(Number(PORT), 'localhost', () => {
 })
 
 async function stop() {
-  await new Promise((done) => server.close(done))
+  // `server.close()` would also reset a new connection whose request it has not read yet.
+  await new Promise((done) => Server.prototype.close.call(server, done))
   await node.leave()
   process.exit() // the channel to the parent process would keep this one running
 }
