@@ -222,7 +222,7 @@ describe('any message', () => {
     )
   })
 
-  it('of our own is unchanged after encoding and decoding', async () => {
+  it('that only hearsay sends is unchanged after encoding and decoding', async () => {
     await fc.assert(
       fc.property(ownMessage, (value) => {
         expect(decodeOwnMessage(encodeOwnMessage(value))).toEqual(value)

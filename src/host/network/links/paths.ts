@@ -213,7 +213,7 @@ export class Paths implements OwnLag {
     transport.open(stream, address)
   }
 
-  /** Checks the path of a silent connection. False if too many checks in a row have found their paths working. */
+  /** Checks the path of a silent connection. False if the rate limit forbids that, which applies only while no path is doubted. */
   checkSilent(name: string): boolean {
     const isAllowed =
       this.doubted().length > 0 || this.#silenceChecks.spend(this.#parts.clock.now())

@@ -20,8 +20,8 @@ import { Run, type RunParts } from './run.ts'
 
 /** The time for an answer doubles so often after undecided rounds, since members may only be busy. */
 const DOUBLINGS_MAX = 2
-/** Seats that change their term give no votes for about so many of their answers. Further bids would only slow them. */
-const ANSWERS_OF_CHANGE = 6
+/** A change of the term takes about so many round trips. Seats give no votes meanwhile, and further bids slow them. */
+const ROUND_TRIPS_OF_CHANGE = 6
 /** A lock asks this often on its turn, since the release may not have reached all seats. */
 const ROUNDS_BESIDE_RIVAL = 4
 /**
@@ -116,9 +116,10 @@ export class Attempt {
       if (clock.now() >= endMs) break
       if (verdict.kind === 'too-few') doublings++
       const roundMs = clock.now() - askedMs
-      const answerMs = roundMs < askMs ? roundMs : 0
+      // A round that has timed out shows no round trip.
+      const roundTripMs = roundMs < askMs ? roundMs : 0
       if (verdict.kind !== 'again' || rounds >= ROUNDS_BESIDE_RIVAL)
-        await this.#parts.pausesOf(call).pause(this.#pauseMs(verdict, rounds, answerMs), call)
+        await this.#parts.pausesOf(call).pause(this.#pauseMs(verdict, rounds, roundTripMs), call)
     }
     return this.#lastMiss ?? { kind: 'undecided' }
   }
@@ -202,10 +203,10 @@ export class Attempt {
   }
 
   /** With equal pauses, two runs would meet again. */
-  #pauseMs(verdict: Verdict, rounds: number, answerMs: Millis): Millis {
+  #pauseMs(verdict: Verdict, rounds: number, roundTripMs: Millis): Millis {
     if (verdict.kind === 'lost' && this.#wait.call.isTry) return this.#answerMs / 2
     if (verdict.kind === 'lost' && this.#options.line !== 'none') return this.#losses
-    const changeMs = verdict.kind === 'too-few' ? ANSWERS_OF_CHANGE * answerMs : 0
+    const changeMs = verdict.kind === 'too-few' ? ROUND_TRIPS_OF_CHANGE * roundTripMs : 0
     const halfMs = backOffMs(rounds, Math.max(PAUSE_MS_MIN, changeMs), PAUSE_MS_MAX) / 2
     return halfMs + this.#parts.random.below(halfMs)
   }
