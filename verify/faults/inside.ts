@@ -39,8 +39,11 @@ async function runLanes(flags: Flags, stalls: StallWatch): Promise<readonly Resu
   const lanes = lanesOf(flags.isLong, flags.rows).map(
     (rows, index) => new Lane({ index, rows, pace, flags, stalls }),
   )
-  if (!flags.isOneByOne) return (await Promise.all(lanes.map((lane) => lane.run()))).flat()
   const results: Result[] = []
-  for (const lane of lanes) results.push(...(await lane.run()))
+  for (const group of flags.isOneByOne ? lanes.map((lane) => [lane]) : [lanes]) {
+    // The start of all agents at once stalls each for seconds, which is a fault that no row has planned.
+    for (const lane of group) await lane.start()
+    results.push(...(await Promise.all(group.map((lane) => lane.run()))).flat())
+  }
   return results
 }

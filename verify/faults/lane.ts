@@ -37,22 +37,30 @@ export interface LaneParts {
 
 export class Lane {
   readonly #parts: LaneParts
+  readonly #clusters: Cluster[] = []
+  /** Why its clusters did not form. */
+  #obstacle: string | undefined
 
   constructor(parts: LaneParts) {
     this.#parts = parts
   }
 
-  async run(): Promise<readonly Result[]> {
-    const { rows, flags } = this.#parts
-    const programs = flags.isBeside ? [hearsay, serf] : [hearsay]
-    const results: Result[] = []
-    const clusters: Cluster[] = []
+  /** Starts the clusters. If that fails, each row reports the cause. */
+  async start(): Promise<void> {
+    const programs = this.#parts.flags.isBeside ? [hearsay, serf] : [hearsay]
     try {
-      for (const program of programs) clusters.push(await this.#form(program))
+      for (const program of programs) this.#clusters.push(await this.#form(program))
     } catch (error) {
-      return rows.map((row) => failed(row, 'hearsay', textOf(error)))
+      this.#obstacle = textOf(error)
     }
-    for (const row of rows) results.push(...(await this.#runRow(row, clusters)))
+  }
+
+  async run(): Promise<readonly Result[]> {
+    const { rows } = this.#parts
+    const obstacle = this.#obstacle
+    if (obstacle !== undefined) return rows.map((row) => failed(row, 'hearsay', obstacle))
+    const results: Result[] = []
+    for (const row of rows) results.push(...(await this.#runRow(row)))
     return results
   }
 
@@ -74,8 +82,8 @@ export class Lane {
   }
 
   /** Runs all rounds of a row, alternating between the programs. */
-  async #runRow(row: Row, clusters: readonly Cluster[]): Promise<readonly Result[]> {
-    const wanted = clusters.filter(({ program }) => program !== serf || row.alsoSerf)
+  async #runRow(row: Row): Promise<readonly Result[]> {
+    const wanted = this.#clusters.filter(({ program }) => program !== serf || row.alsoSerf)
     const triesByCluster = new Map<Cluster, Result[]>(wanted.map((one) => [one, []]))
     for (let round = 0; round < this.#parts.flags.rounds; round += 1) {
       for (const [cluster, tries] of triesByCluster) tries.push(await this.#try(row, cluster))
@@ -121,7 +129,8 @@ async function settle(cluster: Cluster): Promise<void> {
   for (const member of cluster.members) if (!member.isRunning) member.start()
   const wholeS = await cluster.wholeAfter(now(), WHOLE_MS)
   if (!Number.isFinite(wholeS)) throw new Error('the cluster was not whole before the row began')
-  if (!(await cluster.confirmsWhole())) throw new Error('a member itself says somebody is missing')
+  const missing = await cluster.missing()
+  if (missing.length > 0) throw new Error(`before the row began, ${missing.join(', ')}`)
 }
 
 /** The median of each figure over all rounds. */

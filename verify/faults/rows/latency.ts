@@ -22,12 +22,12 @@ function slow(id: string, fault: string, how: Slowness): Row {
       const restore = await slowDown(cluster.net, cluster.others(), how)
       await pause(hold(20, 45))
       const trip = await roundTripMs(cluster.net, 1, 2).catch(() => Number.NaN)
-      const isWhole = await cluster.confirmsWhole()
+      const missing = await cluster.missing()
       await restore()
       return {
         'false failures': cluster.failures(sinceMs).length,
         suspicions: cluster.suspicions(sinceMs),
-        'missing members': isWhole ? 0 : 1,
+        'missing members': missing.length,
         'round trip ms': trip,
       }
     },

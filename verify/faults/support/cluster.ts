@@ -86,11 +86,16 @@ export class Cluster {
       : Infinity
   }
 
-  /** Asks every running member; true if all of them name all running members. */
-  async confirmsWhole(): Promise<boolean> {
+  /** Asks the running members in turn, and describes each running member that an answer lacks. */
+  async missing(): Promise<readonly string[]> {
     const running = this.members.filter(({ isRunning }) => isRunning)
-    const lists = await Promise.all(running.map(({ host }) => this.program.alive(this.net, host)))
-    return lists.every((names) => running.every(({ name }) => names.includes(name)))
+    const missing: string[] = []
+    for (const { host, name: by } of running) {
+      const names = await this.program.alive(this.net, host)
+      for (const { name } of running.filter((one) => !names.includes(one.name)))
+        missing.push(`${by} lacks ${name} (last in its log: ${this.events.standing(by, name)})`)
+    }
+    return missing
   }
 
   /** The failures reported since a time, filtered by `isTold`. */

@@ -32,8 +32,8 @@ function addressOf(net: Net, host: number): string {
 
 const AGENT = fileURLToPath(new URL('../../../../dist/agent/main.js', import.meta.url))
 const API = 'http://127.0.0.1:7980'
-/** A request over HTTP, because starting the command line client would take too long. */
-const GET = 'fetch(process.argv[1]).then((r) => r.text()).then((t) => process.stdout.write(t))'
+/** The command line client, or loading `fetch`, would take much CPU time from the agents. */
+const GET = 'http.get(process.argv[1], (answer) => answer.pipe(process.stdout))'
 
 /** Sends a request to the HTTP API of a host's agent. */
 export async function askAgent(net: Net, host: number, path: string): Promise<string> {
