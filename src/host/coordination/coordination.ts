@@ -27,7 +27,7 @@ import { Holders } from './holder.ts'
 import type { LeaveLimits } from './leases/caller/held-leases.ts'
 import { Leases } from './leases/caller/leases.ts'
 import { Claims } from './leases/protocol/claims.ts'
-import { announceReleased, readReleased } from './leases/protocol/released-runs.ts'
+import { announceEnds, readEnds } from './leases/protocol/last-ends.ts'
 import { Runs } from './leases/protocol/runs.ts'
 import { Traces } from './leases/protocol/traces.ts'
 import { Lifeline, type Remains } from './leases/trustees/lifeline.ts'
@@ -184,8 +184,9 @@ export class Coordination implements Part {
 
   hear({ event, payload }: Extract<Notice, { kind: 'event' }>): void {
     if (isMerge(event.name, payload)) this.#shards.sidesMet()
-    const runs = readReleased(event.name, payload)
-    if (runs !== undefined) this.#parts.clock.soon(() => this.leases.voter.freeRuns(runs))
+    const { clock } = this.#parts
+    const ends = readEnds(event.name, payload, clock)
+    if (ends !== undefined) clock.soon(() => this.leases.voter.takeEnds(ends))
   }
 
   /** Asks jobs to stop, and begins to hand the rows of this node over. */
@@ -216,10 +217,13 @@ export class Coordination implements Part {
 
   /** Lets other members free the keys of the runs that have ended, and keep those of the others. */
   enterAnnouncing(): void {
-    const { commands, links, messenger } = this.#parts
+    const { clock, commands, links, messenger } = this.#parts
+    const { runs } = this.leases
     this.#shards.depart()
-    if (messenger.drain().messages > 0 || links.paths.hasFaults)
-      announceReleased(commands, this.leases.held.released)
+    announceEnds(commands, clock, {
+      freed: messenger.drain().messages > 0 || links.paths.hasFaults ? runs.lastFreed : [],
+      finished: this.#hasUnplacedKeys ? runs.lastFinished(clock.now()) : [],
+    })
     this.openLifeline()
     if (this.#lifeline === undefined) return
     const members = this.#trusteeCandidates()

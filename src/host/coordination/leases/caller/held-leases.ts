@@ -17,7 +17,6 @@ import type { Lease } from './lease.ts'
 /** A section may go on for this share of `leaveTimeoutMs` before its signal aborts. */
 const GRACE_SHARE = 0.2
 const AT_ONCE_MS = 50
-const RELEASED_MAX = 250
 
 export interface LeaveLimits {
   readonly timeoutMs: Millis
@@ -26,8 +25,6 @@ export interface LeaveLimits {
 }
 
 export class HeldLeases {
-  /** The ids of the last runs that have freed their keys. */
-  readonly released: string[] = []
   /** Met when the leases of the last `abortAll` have ended. */
   readonly ended: WaitGroup
   readonly #callByLease = new Map<Lease, Call>()
@@ -64,13 +61,12 @@ export class HeldLeases {
     if (this.#leave !== undefined) this.#abortSoon(lease, this.#leave)
   }
 
-  delete(lease: Lease, releasedRun?: string): void {
+  delete(lease: Lease): void {
     const call = this.#callByLease.get(lease)
     if (call === undefined) return
     this.#callByLease.delete(lease)
     if (call.kind !== 'lock') this.#jobs--
     this.#budget.remove(COST_BYTES.lease)
-    if (releasedRun && this.released.push(releasedRun) > RELEASED_MAX) this.released.shift()
     if (this.#leave === undefined) return
     if (call.kind === 'lock') this.#noteDuration(workOf(call), lease, this.#leave)
     this.#graceByLease.get(lease)?.clear()

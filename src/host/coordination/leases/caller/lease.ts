@@ -37,7 +37,7 @@ export interface LeaseParts {
   /** If not, the seats take closed connections for an exit after a default lease (council/attendance.ts). */
   readonly showsExit: boolean
   readonly onLost: (reason: Error) => void
-  readonly onEnd: (releasedRun?: string) => void
+  readonly onEnd: () => void
 }
 
 export class Lease {
@@ -193,7 +193,7 @@ export class Lease {
     this.#stop('ended')
     this.#reportEnd(this.#leaseMs)
     this.#parts.run.release()
-    this.#parts.onEnd(this.#parts.run.bid.run)
+    this.#parts.onEnd()
   }
 
   /** Stops renewing. The lifeline keeps the key from here on. */

@@ -437,7 +437,7 @@ export class Leases implements AttemptParts {
         this.lostCount++
         logger.warn({ why: message }, 'a job has lost its lease, and its signal aborts')
       },
-      onEnd: (releasedRun) => this.held.delete(lease, releasedRun),
+      onEnd: () => this.held.delete(lease),
     })
     this.held.add(lease, call)
     return lease

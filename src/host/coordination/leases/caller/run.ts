@@ -143,6 +143,8 @@ export class Run {
     if (hasWon || council.term !== this.#term)
       for (const seat of council.seatsFor(this.call.key)) recipients.add(seat)
     for (const member of recipients) client.send(member, request)
+    if (hasWon || recipients.size > Number(recipients.has(host.selfName)))
+      runs.noteFreed(this.#open)
     recipients.clear()
   }
 }

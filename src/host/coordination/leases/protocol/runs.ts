@@ -1,4 +1,4 @@
-// The runs of this process, as other members may ask about them: those that are open, and the last finished ones.
+// The runs of this process, as other members may ask about them: those that are open, and the last that have ended.
 
 import type { Millis } from '../../../../core/index.ts'
 import { ExpiringRows } from '../../hand-over/expiring-rows.ts'
@@ -6,6 +6,8 @@ import type { Claim } from './claims.ts'
 
 const FINISHED_MS = 600_000
 const FINISHED_MAX = 10_000
+/** A leaving node reports so many ends of each kind by gossip (last-ends.ts). */
+const LAST_MAX = 250
 
 /** A run of this process that has not ended. */
 export interface OpenRun {
@@ -17,6 +19,8 @@ export interface OpenRun {
 }
 
 export class Runs {
+  /** The ids of the last runs that have freed a key at another member. */
+  readonly lastFreed: string[] = []
   readonly #prefix: string
   readonly #openById = new Map<string, OpenRun>()
   readonly #finished = new ExpiringRows<{ untilMs: Millis; claim: Claim }>(FINISHED_MAX)
@@ -45,6 +49,16 @@ export class Runs {
     this.#openById.delete(id)
     if (claim !== undefined)
       this.#finished.setEvicting(id, { untilMs: now + FINISHED_MS, claim }, now)
+  }
+
+  noteFreed({ id }: OpenRun): void {
+    if (this.lastFreed.push(id) > LAST_MAX) this.lastFreed.shift()
+  }
+
+  /** The claims of the last runs whose keys stay taken. */
+  lastFinished(now: Millis): readonly Claim[] {
+    const rows = this.#finished.filter(({ claim }) => claim.untilMs > now, now)
+    return rows.slice(-LAST_MAX).map(({ claim }) => claim)
   }
 
   isOwn(id: string): boolean {

@@ -10,7 +10,7 @@ import type { TableHost } from '../../hand-over/table.ts'
 import { readClaim, writeClaim } from '../protocol/claim-messages.ts'
 import { type Claim, type Claims, DEPARTED, isFinished } from '../protocol/claims.ts'
 import type { Runs } from '../protocol/runs.ts'
-import { readTraces } from '../protocol/traces.ts'
+import { readTraces, type Trace, type Traces } from '../protocol/traces.ts'
 import type { UnreportedRuns } from './unreported-runs.ts'
 
 const REQUEST = 'hearsay:run'
@@ -19,11 +19,20 @@ const AROUND_MS = 1000
 /** The present claim of a run, or its end. Undefined if the member does not know. */
 export type News = Claim | 'over' | undefined
 
+interface Answer {
+  readonly news: News
+  /** They stand for the release that the asking seat has missed. Without them, it notes a loss. */
+  readonly traces?: readonly Trace[] | undefined
+}
+
+const NO_ANSWER: Answer = { news: undefined }
+
 export interface RunNewsParts {
   readonly host: TableHost
   readonly claims: Claims
   readonly council: Council
   readonly runs: Runs
+  readonly traces: Traces
   readonly unreported: UnreportedRuns
   readonly writes: EarlierWrites
 }
@@ -38,11 +47,10 @@ export class RunNews {
     onRequest(REQUEST, async ({ from, text }) => {
       const { about, relays } = fieldsOf(JSON.parse(text))
       const claim = readClaim(about, clock.now())
-      const news =
-        this.#newsOf(claim, from) ?? (relays === true ? await this.#relay(claim) : undefined)
+      const own = this.#answerOf(claim, from)
+      const { news, traces } =
+        own.news === undefined && relays === true ? await this.#relay(claim) : own
       if (typeof news === 'object') return { claim: writeClaim(news, clock.now()) }
-      // The holder's own answer stands for the release that the seat has missed.
-      const traces = parts.runs.isOwn(claim.run) ? parts.writes.ownMarks('written') : undefined
       return { isOver: news === 'over', traces }
     })
   }
@@ -55,7 +63,7 @@ export class RunNews {
     if (holder === selfName && address !== DEPARTED) return this.#newsOf(claim, selfName)
     if (this.#asked.has(run)) return undefined
     this.#asked.add(run)
-    const news = isMember ? await this.#request(holder, claim) : undefined
+    const { news } = isMember ? await this.#request(holder, claim) : NO_ANSWER
     const asksSeats = news === undefined && (!isMember || paths.isDoubted(holder))
     const found = asksSeats ? await this.#askSeats(claim, isMember) : news
     this.#asked.delete(run)
@@ -66,36 +74,46 @@ export class RunNews {
   #askSeats(claim: Claim, relays: boolean): Promise<News> {
     const { council, host } = this.#parts
     const others = council.seatsFor(claim.key).filter((name) => name !== host.selfName)
-    const ask = async (seat: string) =>
-      endIn(await this.#request(seat, claim, { relays, timeoutMs: AROUND_MS })) ?? Promise.reject()
+    const ask = async (seat: string) => {
+      const { news } = await this.#request(seat, claim, { relays, timeoutMs: AROUND_MS })
+      return isEnd(news) ? news : Promise.reject()
+    }
     return Promise.any(others.map(ask)).catch(() => undefined)
   }
 
-  async #relay(claim: Claim): Promise<News> {
-    return endIn(await this.#request(claim.holder, claim, { timeoutMs: AROUND_MS }))
+  async #relay(claim: Claim): Promise<Answer> {
+    const answer = await this.#request(claim.holder, claim, { timeoutMs: AROUND_MS })
+    return isEnd(answer.news) ? answer : NO_ANSWER
   }
 
   async #request(
     member: string,
     claim: Claim,
     options: { relays?: boolean; timeoutMs?: Millis } = {},
-  ): Promise<News> {
+  ): Promise<Answer> {
     const { clock, paths, request } = this.#parts.host
     const payload = { about: writeClaim(claim, clock.now()), relays: options.relays }
     try {
       const asking = request(member, REQUEST, payload, { timeoutMs: options.timeoutMs })
-      const {
-        claim: present,
-        isOver,
-        traces,
-      } = fieldsOf(JSON.parse((await paths.unlessDoubted(member, asking)).text))
-      if (present !== undefined) return readClaim(present, clock.now())
-      if (traces !== undefined)
-        this.#parts.unreported.report({ ...claim, traces: readTraces(traces) })
-      return isOver === true ? 'over' : undefined
+      const fields = fieldsOf(JSON.parse((await paths.unlessDoubted(member, asking)).text))
+      if (fields.claim !== undefined) return { news: readClaim(fields.claim, clock.now()) }
+      const traces = readTraces(fields.traces)
+      if (traces !== undefined) this.#parts.unreported.report({ ...claim, traces })
+      return { news: fields.isOver === true ? 'over' : undefined, traces }
     } catch {
-      return undefined
+      return NO_ANSWER
     }
+  }
+
+  /** A seat that has freed the key has the traces of that run, or a loss in their place. */
+  #answerOf(claim: Claim, asker: string): Answer {
+    const { claims, host, runs, traces, unreported, writes } = this.#parts
+    const news = this.#newsOf(claim, asker)
+    if (news !== 'over') return { news }
+    if (runs.isOwn(claim.run)) return { news, traces: writes.ownMarks('written') }
+    if (!claims.hasReported(claim, host.clock.now())) return { news }
+    unreported.check(claim.key)
+    return { news, traces: traces.rowsOf(claim.key).map(({ trace }) => trace) }
   }
 
   /** A successor at the same address proves that the holder has ended. One at another address shows only silence. */
@@ -110,5 +128,4 @@ export class RunNews {
   }
 }
 
-const endIn = (news: News): News =>
-  typeof news === 'object' && !isFinished(news) ? undefined : news
+const isEnd = (news: News): boolean => news === 'over' || isFinished(news)

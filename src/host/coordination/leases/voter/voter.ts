@@ -18,7 +18,7 @@ import {
   writeReply,
 } from '../protocol/claim-messages.ts'
 import { CLAIMS_MAX, type Claim, hasBegun, isFinished, type KeyOfRun } from '../protocol/claims.ts'
-import type { Traces } from '../protocol/traces.ts'
+import type { Ends } from '../protocol/last-ends.ts'
 import { BlockingRuns } from './blocking-runs.ts'
 import { RunNews, type RunNewsParts } from './run-news.ts'
 
@@ -28,7 +28,6 @@ const FULL = `the members remember ${CLAIMS_MAX} keys of jobs, or as many as thi
 
 export interface VoterParts extends RunNewsParts {
   readonly tokens: Tokens
-  readonly traces: Traces
 }
 
 export class Voter {
@@ -115,11 +114,12 @@ export class Voter {
       if (claim.holder === name) void this.#verify(claim)
   }
 
-  /** Frees the keys of runs that their holder has released. */
-  freeRuns(runs: ReadonlySet<string>): void {
+  /** Takes the ends that a leaving member reports. A run that has not reported its begin may have lost its vote. */
+  takeEnds({ freed, finished }: Ends): void {
     const { claims, host } = this.#parts
-    for (const claim of claims.open(host.clock.now()))
-      if (runs.has(claim.run)) this.#free(claim, true)
+    for (const claim of finished) if (isFinished(claim)) this.#keep(claim, '')
+    for (const claim of freed.length === 0 ? [] : claims.open(host.clock.now()))
+      if (freed.includes(claim.run)) this.#free(claim, hasBegun(claim))
   }
 
   close(): void {
