@@ -79,6 +79,7 @@ export const SLOW: readonly string[] = [
   'test/host/state/busy-members.test.ts',
   'test/host/state/leaving-writers.test.ts',
   'test/host/state/merged-writes.test.ts',
+  'test/host/state/old-writes.test.ts',
   'test/host/state/ready-beside-writers.test.ts',
   'test/host/state/shared-refusals.test.ts',
   'test/host/state/state-compare.test.ts',

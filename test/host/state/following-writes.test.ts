@@ -296,25 +296,6 @@ describe('the next holder', () => {
     expect(comparisons() - before).toBeLessThan(11)
   })
 
-  test('reads the writes of a holder whose trace is forgotten, after a day in a partition', async () => {
-    const rounds = { probeIntervalMs: 120_000, gossipIntervalMs: 20_000, healIntervalMs: 600_000 }
-    const options = { logger: false, stateSyncIntervalMs: 600_000, ...rounds } as const
-    await using cluster = await simCluster({ nodes: 3, seed: 1, options })
-    const [n1, n3] = [cluster.node('n1'), cluster.node('n3')]
-    const keep = vi.spyOn(Traces.prototype, 'keep')
-    onTestFinished(() => keep.mockRestore())
-    await cluster.complete(n3.lock('tea', () => {}))
-    cluster.partition(['n3'])
-    await cluster.complete(n1.lock('tea', () => raise(n1)))
-    await cluster.run(26 * 3_600_000)
-    await cluster.complete(n1.lock('coffee', () => prices(n1).set('coffee', '1')))
-    await cluster.run(1000)
-    expect(keep.mock.contexts.flatMap((traces) => (traces as Traces).rowsOf('tea'))).toEqual([])
-    cluster.heal()
-    const reading = n3.join('n1').then(() => n3.lock('tea', () => priceAt(n3)))
-    expect(await cluster.complete(reading)).toBe(1)
-  })
-
   test('does not begin without the writes of a living holder, and names the cause', async () => {
     const { cluster, n1, n2 } = await started(3)
     await cluster.complete(n2.lock('tea', () => {}))

@@ -134,8 +134,11 @@ export class EarlierWrites {
     return arrival
   }
 
-  /** Resolves with whether this node has fetched all that the living members held, or so many of them, in time. */
-  async catchUp(timeoutMs: Millis, peers: number | 'all' | 'majority' = 'all'): Promise<boolean> {
+  /** Resolves with whether this node has fetched all that the living members held, or these among them, in time. */
+  async catchUp(
+    timeoutMs: Millis,
+    peers: number | 'all' | { name: string } = 'all',
+  ): Promise<boolean> {
     const command = { kind: 'state-sync', peers, timeoutMs } as const
     const { synced, needed } = await this.#parts.commands.ask(command, 'synced')
     return synced >= needed

@@ -2,24 +2,23 @@
 //
 // A mark needs only its own writes, from whichever member has them. After a loss, any one member may be the only one
 // with a resolved write, so this node catches up with all. That also shows that a mark names writes which no member has.
-// Seats forget traces after a day, in which this node may have been cut off. So it catches up with a majority before
-// it takes a key, unless it has done so within half of that time.
+// old-writes.ts covers the writes whose traces the seats have forgotten.
 // Invariant: a holder begins without the writes of a mark only if their writer is gone, or if this node refuses them.
 
 import { giveUpMs, silenceMs } from '../../../../core/base/waits.ts'
-import { isLiving, type Millis, type WriteMark } from '../../../../core/index.ts'
+import { isLiving, type WriteMark } from '../../../../core/index.ts'
 import { ENDED } from '../../../base/async/on-abort.ts'
 import { pause } from '../../../base/async/waiting.ts'
-import type { EarlierWrites } from '../../../messaging/messages/earlier-writes.ts'
 import type { TableHost } from '../../hand-over/table.ts'
 import {
+  isForgotten,
   isLoss,
   type Loss,
-  TRACE_KEPT_MS,
   type Trace,
   type TraceRow,
   type Traces,
 } from '../protocol/traces.ts'
+import { OldWrites, type OldWritesParts } from './old-writes.ts'
 
 /** The usual time for writes to arrive, and for healthy members to answer. */
 const PROMPT_MS = 250
@@ -28,20 +27,18 @@ const LIVING_MS = 3000
 /** Silent members answer or fail within about this time. */
 const WAIT_MS = 5000
 
-export interface EarlierHoldersParts {
-  readonly host: Pick<TableHost, 'clock' | 'paths' | 'roster'>
+export interface EarlierHoldersParts extends OldWritesParts {
+  readonly host: Pick<TableHost, 'clock' | 'paths' | 'roster' | 'selfName'>
   readonly traces: Traces
-  readonly writes: EarlierWrites
 }
 
 export class EarlierHolders {
   readonly #parts: EarlierHoldersParts
-  /** By the wall clock, which goes on while a machine sleeps. */
-  #caughtUpMs: Millis
+  readonly #old: OldWrites
 
   constructor(parts: EarlierHoldersParts) {
     this.#parts = parts
-    this.#caughtUpMs = this.#wallMs
+    this.#old = new OldWrites(parts, WAIT_MS)
   }
 
   /**
@@ -49,26 +46,11 @@ export class EarlierHolders {
    * writes are still missing.
    */
   await(key: string): Promise<readonly Trace[] | undefined> | undefined {
-    const rows = this.#parts.traces.rowsOf(key).filter((row) => !this.#isSeen(row))
-    if (this.#wallMs < this.#caughtUpMs + TRACE_KEPT_MS / 2)
-      return rows.length === 0 ? undefined : this.#await(key, rows)
-    return this.#awaitForgotten().then((isDone) => (isDone ? this.#await(key, rows) : undefined))
-  }
-
-  get #wallMs(): Millis {
-    const { clock } = this.#parts.host
-    return clock.now() + clock.wallOffset()
-  }
-
-  /** Without a majority, only a fetch that is still running holds the key up. */
-  async #awaitForgotten(): Promise<boolean> {
-    const { host, writes } = this.#parts
-    const beganMs = this.#wallMs
-    const hasCaughtUp = await writes.catchUp(WAIT_MS, 'majority')
-    if (!hasCaughtUp && writes.reads.isFetching?.((name) => !host.paths.isDoubted(name)))
-      return false
-    this.#caughtUpMs = beganMs
-    return true
+    const all = this.#parts.traces.rowsOf(key)
+    const rows = all.filter((row) => !this.#isSeen(row))
+    const old = all.some(isForgotten) ? this.#old.await() : undefined
+    if (old === undefined) return rows.length === 0 ? undefined : this.#await(key, rows)
+    return old.then((mayBegin) => (mayBegin ? this.#await(key, rows) : undefined))
   }
 
   #isSeen(row: TraceRow): boolean {

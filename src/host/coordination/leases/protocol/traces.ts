@@ -6,7 +6,8 @@
 // writer. A caller tells each seat how far it has read a bucket, and receives only what has changed. If no holder has
 // written state or crashed, the table stays empty, and messages have none of these fields.
 //
-// A trace is kept for a day. Copies carry its age, so a new seat does not keep it longer.
+// A trace is kept for a day. Copies carry its age, so a new seat does not keep it longer. The bucket then gets the trace
+// `FORGOTTEN`, which stands for all writes of that age (caller/old-writes.ts).
 
 import { BoundedMap } from '../../../../core/base/bounded-map.ts'
 import type { Millis, WriteMark } from '../../../../core/index.ts'
@@ -34,6 +35,11 @@ export interface Loss {
 export type Trace = WriteMark | Loss
 
 export const isLoss = (trace: Trace): trace is Loss => 'token' in trace
+
+/** No member has the empty name. */
+const FORGOTTEN: Loss = { name: '', token: 0, isSettled: true }
+
+export const isForgotten = ({ trace }: TraceRow): boolean => trace.name === FORGOTTEN.name
 
 export interface TraceRow {
   readonly bucket: number
@@ -79,7 +85,7 @@ export class Traces {
   keep(bucket: number, trace: Trace, ageMs: Millis = 0): void {
     const nowMs = this.#clock.now()
     if (nowMs >= this.#sweepMs) this.#sweep(nowMs)
-    if (ageMs >= TRACE_KEPT_MS) return
+    if (ageMs >= TRACE_KEPT_MS) return this.keep(bucket, FORGOTTEN)
     const rows = this.#buckets.get(bucket) ?? new BoundedMap(TRACES_MAX)
     const id = isLoss(trace) ? `loss ${trace.name}` : feedOf(trace)
     const before = rows.get(id)
@@ -96,8 +102,9 @@ export class Traces {
   #sweep(nowMs: Millis): void {
     this.#sweepMs = nowMs + SWEEP_EVERY_MS
     for (const [bucket, rows] of this.#buckets) {
-      for (const [id, row] of rows) if (this.ageOf(row) === TRACE_KEPT_MS) rows.delete(id)
-      if (rows.size === 0) this.#buckets.delete(bucket)
+      const old = [...rows].filter(([, row]) => this.ageOf(row) === TRACE_KEPT_MS)
+      for (const [id] of old) rows.delete(id)
+      if (old.length > 0) this.keep(bucket, FORGOTTEN)
     }
   }
 

@@ -1,0 +1,70 @@
+// Fetches the writes whose traces the seats have forgotten (protocol/traces.ts). This node may have been cut off since
+// they were made, or have started among members that were. The seats that have just voted for it were not.
+//
+// Invariant: a holder begins only if its node has caught up with a quorum of seats within half the life of a trace,
+// or has reported that it could not.
+
+import type { Millis } from '../../../../core/index.ts'
+import type { EarlierWrites } from '../../../messaging/messages/earlier-writes.ts'
+import type { Council } from '../../council/council.ts'
+import { isQuorum } from '../../council/term.ts'
+import type { TableHost } from '../../hand-over/table.ts'
+import { TRACE_KEPT_MS } from '../protocol/traces.ts'
+
+/** A node that refuses writes never catches up, and must not delay each of its locks. */
+const RETRY_MS = 60_000
+
+export interface OldWritesParts {
+  readonly host: Pick<TableHost, 'clock' | 'paths' | 'selfName'>
+  readonly council: Pick<Council, 'term'>
+  readonly writes: EarlierWrites
+}
+
+export class OldWrites {
+  readonly #parts: OldWritesParts
+  readonly #waitMs: Millis
+  /** By the wall clock, which goes on while a machine sleeps. */
+  #dueMs = Number.NEGATIVE_INFINITY
+  #running: Promise<boolean> | undefined
+
+  constructor(parts: OldWritesParts, waitMs: Millis) {
+    this.#parts = parts
+    this.#waitMs = waitMs
+  }
+
+  /** Undefined if no catch-up is due. Otherwise resolves with whether a holder may begin. */
+  await(): Promise<boolean> | undefined {
+    const { clock } = this.#parts.host
+    const wallMs = clock.now() + clock.wallOffset()
+    if (wallMs < this.#dueMs) return undefined
+    this.#running ??= this.#catchUp(wallMs).finally(() => {
+      this.#running = undefined
+    })
+    return this.#running
+  }
+
+  async #catchUp(beganMs: Millis): Promise<boolean> {
+    const { host, writes } = this.#parts
+    const missing = await this.#askSeats()
+    const isFetching = writes.reads.isFetching?.((name) => !host.paths.isDoubted(name))
+    if (missing.length > 0 && isFetching) return false
+    for (const name of missing) writes.reportStale(name)
+    this.#dueMs = beganMs + (missing.length === 0 ? TRACE_KEPT_MS / 2 : RETRY_MS)
+    return true
+  }
+
+  /** Resolves with the seats that a quorum lacks. */
+  #askSeats(): Promise<readonly string[]> {
+    const { council, host, writes } = this.#parts
+    const seats = council.term?.seats ?? []
+    const missing = new Set(seats.map(({ name }) => name))
+    return new Promise((resolve, reject) => {
+      const ask = async (name: string) => {
+        if (name === host.selfName || (await writes.catchUp(this.#waitMs, { name })))
+          missing.delete(name)
+        if (isQuorum({ seats }, (seat) => !missing.has(seat.name))) resolve([])
+      }
+      Promise.all([...missing].map(ask)).then(() => resolve([...missing]), reject)
+    })
+  }
+}

@@ -1,0 +1,84 @@
+// The next holder of a lock sees writes that are so old that the seats have forgotten their traces.
+
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { isForgotten, Traces } from '../../../src/host/coordination/leases/protocol/traces.ts'
+import { EarlierWrites } from '../../../src/host/messaging/messages/earlier-writes.ts'
+import type { Node } from '../../../src/index.ts'
+import { type SimCluster, simCluster } from '../../../src/testing/index.ts'
+import { loggerTo } from '../coordination/rig.ts'
+
+const HOUR_MS = 3_600_000
+const prices = (node: Node) => node.state.map<number>('prices')
+const readTea = (node: Node) => node.lock('tea', () => prices(node).get('tea'))
+
+/** With rare rounds, a day passes quickly, and no repair comes before the lock. */
+async function started(warnings: string[] = []) {
+  const rounds = { probeIntervalMs: 120_000, gossipIntervalMs: 20_000, healIntervalMs: 600_000 }
+  const options = { logger: loggerTo(warnings), stateSyncIntervalMs: 600_000, ...rounds }
+  const cluster = await simCluster({ nodes: 3, seed: 1, options })
+  onTestFinished(() => cluster.close())
+  await cluster.complete(readTea(cluster.node('n3')))
+  return cluster
+}
+
+async function writeAndForget(cluster: SimCluster): Promise<void> {
+  const n1 = cluster.node('n1')
+  const keep = vi.spyOn(Traces.prototype, 'keep')
+  await cluster.complete(n1.lock('tea', () => prices(n1).set('tea', 1)))
+  await cluster.run(26 * HOUR_MS)
+  await cluster.complete(n1.lock('coffee', () => prices(n1).set('coffee', 1)))
+  await cluster.run(1000)
+  const rows = keep.mock.contexts.flatMap((traces) => (traces as Traces).rowsOf('hearsay:lock tea'))
+  keep.mockRestore()
+  expect(new Set(rows.map(isForgotten))).toEqual(new Set([true]))
+}
+
+function spyOnCatchUps() {
+  const catchUp = vi.spyOn(EarlierWrites.prototype, 'catchUp')
+  onTestFinished(() => catchUp.mockRestore())
+  return catchUp
+}
+
+test('after a day in a partition, the next holder reads the writes of the other side', async () => {
+  const cluster = await started()
+  const n3 = cluster.node('n3')
+  cluster.partition(['n3'])
+  await writeAndForget(cluster)
+  cluster.heal()
+  expect(await cluster.complete(n3.join('n1').then(() => readTea(n3)))).toBe(1)
+})
+
+test('a process that has started beside a member that was cut off reads them too', async () => {
+  const cluster = await started()
+  cluster.partition(['n3'])
+  await writeAndForget(cluster)
+  const n4 = cluster.start('n4')
+  cluster.partition(['n3', 'n4'])
+  await cluster.complete(n4.ready())
+  await cluster.run(60_000)
+  cluster.heal()
+  expect(await cluster.complete(n4.join('n1').then(() => readTea(n4)))).toBe(1)
+})
+
+test('a holder that cannot catch up reports that, and tries again after a minute', async () => {
+  const warnings: string[] = []
+  const cluster = await started(warnings)
+  await writeAndForget(cluster)
+  const catchUp = spyOnCatchUps().mockResolvedValue(false)
+  const asked: number[] = []
+  for (const pauseMs of [0, 1000, 60_000]) {
+    await cluster.run(pauseMs)
+    await cluster.complete(readTea(cluster.node('n3')))
+    asked.push(catchUp.mock.calls.length)
+  }
+  expect(asked).toEqual([2, 2, 4])
+  expect(warnings).toContainEqual(expect.stringContaining('may read old values'))
+})
+
+test('a daily lock waits for no catch-up if no holder has written', async () => {
+  const cluster = await started()
+  await cluster.run(26 * HOUR_MS)
+  const catchUp = spyOnCatchUps()
+  await cluster.complete(readTea(cluster.node('n3')))
+  expect(catchUp).not.toHaveBeenCalled()
+})
