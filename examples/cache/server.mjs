@@ -39,5 +39,6 @@ async function stop() {
   await node.leave()
   process.exit()
 }
+// A load balancer must stop routing first, as by the `preStop` in deploy/kubernetes/application.yaml.
 process.on('SIGTERM', stop)
 process.on('SIGINT', stop)

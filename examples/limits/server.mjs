@@ -22,5 +22,5 @@ async function stop() {
   await node.leave()
   process.exit()
 }
-process.on('SIGTERM', stop)
+process.on('SIGTERM', () => setTimeout(stop, 5000)) // until a load balancer has noticed
 process.on('SIGINT', stop)

@@ -4,6 +4,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, writeFileSync } from 'node:fs'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { afterEach, expect, test } from 'vitest'
 import { guideProgram } from '../docs/pages.ts'
 import { PROJECT } from './support/project.ts'
@@ -55,6 +56,16 @@ test('the shutdown answers its last requests, and another process repeats its re
   expect(await exit).toEqual([0, null])
   expect(leaver.output()).toMatch(/writing the report\n(left\n)+$/)
   await stayer.prints(/runs again here[\s\S]*the report is done/)
+})
+
+test('the shutdown answers a load balancer that stops routing after SIGTERM', async () => {
+  const { child, prints } = await start('goodbye.mjs')
+  const url = `http://localhost:${await prints(/port: \D*(\d+)/)}/`
+  const exit = once(child, 'close')
+  child.kill('SIGTERM')
+  await sleep(200)
+  expect(await (await fetch(url)).text()).toBe('a new token')
+  expect(await exit).toEqual([0, null])
 })
 
 test('Fastify answers health checks and metrics', async () => {
