@@ -1,11 +1,42 @@
 // The example of workers on one port: a reload replaces all of them, and nobody notices.
 
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { beforeEach, expect, onTestFinished, test } from 'vitest'
 import { Copy } from './support/copy.ts'
+import type { Example } from './support/example.ts'
 
 const copy = new Copy('cluster')
 beforeEach(() => copy.run('npx hearsay data reset --yes'))
+
+/** Starts the example. It ends by SIGKILL, so that a failed test does not wait for it. */
+async function start(count: number, env: Record<string, string> = {}) {
+  const visits = copy.start('node main.mjs', { PORT: '0', WORKERS: `${count}`, ...env })
+  onTestFinished(async () => {
+    visits.signal('SIGKILL')
+    await visits.status()
+  })
+  const [url = ''] = await visits.prints(/(http:\S+)/, count)
+  const [pid] = await visits.prints(/-USR2 (\d+)/)
+  const workers = () =>
+    readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').match(/\d+/g)?.map(Number) ?? []
+  return { visits, url, workers }
+}
+
+/** Gives new workers other code. The result restores the old code. */
+function deploy(code: string): () => void {
+  const original = copy.read('worker.mjs')
+  const write = (content: string) => writeFileSync(join(copy.folder, 'worker.mjs'), content)
+  write(code)
+  onTestFinished(() => write(original))
+  return () => write(original)
+}
+
+async function reload(visits: Example, outcome: RegExp): Promise<void> {
+  visits.signal('SIGUSR2', 'first')
+  await expect.poll(() => visits.output).toMatch(outcome)
+}
 
 test('a reload loses no request and no visit, and no worker is called failed', async () => {
   await using visits = copy.start(copy.steps[0])
@@ -40,6 +71,55 @@ test('the count survives a reload and then a stop of all workers', async () => {
     await visits.prints(/reloaded/)
     expect(await (await fetch(url)).text()).toContain(`visit ${count},`)
   }
+})
+
+test('a reload ends if a new worker exits, and the next reload works', async () => {
+  const { visits, url, workers } = await start(1)
+  const before = workers()
+  const repair = deploy('process.exit(1)')
+  await reload(visits, /reload failed/)
+  expect(workers()).toEqual(before)
+  expect((await fetch(url)).status).toBe(200)
+  repair()
+  await reload(visits, /reloaded/)
+  expect(workers()).toHaveLength(1)
+})
+
+test('a reload ends if a new worker never listens', async () => {
+  const repair = deploy(`console.log('http://unused'); process.send('ready')`)
+  const { visits, workers } = await start(1, { START_MS: '10000' })
+  const before = workers()
+  repair()
+  deploy('setInterval(() => {}, 1000)')
+  await reload(visits, /reload failed/)
+  expect(workers()).toEqual(before)
+})
+
+test('a reload ends if an old worker never exits', async () => {
+  const { visits, workers } = await start(1, { STOP_MS: '1000' })
+  const [old = Number.NaN] = workers()
+  process.kill(old, 'SIGSTOP')
+  deploy(`process.send('ready')`)
+  await reload(visits, /reloaded/)
+  expect(workers()).not.toContain(old)
+})
+
+test('a reload ends with as many workers if an old one crashes meanwhile', async () => {
+  const { visits, workers } = await start(2)
+  const before = workers()
+  visits.signal('SIGUSR2', 'first')
+  await expect.poll(workers, { interval: 5 }).toHaveLength(3)
+  process.kill(before[0] ?? Number.NaN, 'SIGKILL')
+  await expect.poll(() => visits.output).toMatch(/reloaded/)
+  expect(workers().filter((pid) => !before.includes(pid))).toHaveLength(2)
+})
+
+test('a signal during a reload ends all processes', async () => {
+  const { visits, workers } = await start(2)
+  visits.signal('SIGUSR2', 'first')
+  await expect.poll(workers, { interval: 5 }).toHaveLength(3)
+  visits.signal('SIGTERM', 'first')
+  expect(await Promise.race([visits.status(), sleep(30_000, 'runs', { ref: false })])).toBe(0)
 })
 
 test('PM2 starts and reloads the workers', async () => {
