@@ -9,7 +9,7 @@ module.exports = {
       instances: 3,
       wait_ready: true, // until the worker is a member
       listen_timeout: 60_000, // by default, PM2 stops the old worker after 3 s, even if the new one is not ready
-      kill_timeout: 6000, // `leave` takes 5 seconds at most
+      kill_timeout: 20_000, // up to 10 s for requests, and 5 s for `leave()`
     },
   ],
 }

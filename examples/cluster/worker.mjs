@@ -1,5 +1,7 @@
 // One worker: counts visits together with all others. It runs under main.mjs and under PM2.
 
+import cluster from 'node:cluster'
+import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { Server } from 'node:net'
 import { createNode } from 'hearsay'
@@ -23,10 +25,14 @@ server.listen(Number(PORT), 'localhost', () => {
 })
 
 async function stop() {
+  setTimeout(() => server.closeAllConnections(), 10_000) // for clients that never finish a request
   // `server.close()` would also reset a new connection whose request it has not read yet.
   await new Promise((done) => Server.prototype.close.call(server, done))
   await node.leave()
-  process.exit() // the channel to the parent process would keep this one running
+  // The primary may still be passing a connection to this worker. After an exit, that client would
+  // wait forever. `disconnect()` returns the connection, and waits for the primary's answer.
+  if (cluster.worker) await once(cluster.worker.disconnect(), 'disconnect')
+  process.exit()
 }
 process.on('SIGTERM', stop)
 process.on('SIGINT', stop)

@@ -1,7 +1,11 @@
 // The example of workers on one port: a reload replaces all of them, and nobody notices.
 
+import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
+import { connect } from 'node:net'
 import { join } from 'node:path'
+import { addAbortSignal } from 'node:stream'
+import { text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { beforeEach, expect, onTestFinished, test } from 'vitest'
 import { Copy } from './support/copy.ts'
@@ -38,6 +42,13 @@ async function reload(visits: Example, outcome: RegExp): Promise<void> {
   await expect.poll(() => visits.output).toMatch(outcome)
 }
 
+async function connectTo(url: string) {
+  const client = connect(Number(new URL(url).port), 'localhost').on('error', () => {})
+  onTestFinished(() => void client.destroy())
+  await once(client, 'connect')
+  return client
+}
+
 test('a reload loses no request and no visit, and no worker is called failed', async () => {
   await using visits = copy.start(copy.steps[0])
   const [url = ''] = await visits.prints(/(http:\S+)/, 3)
@@ -71,6 +82,33 @@ test('the count survives a reload and then a stop of all workers', async () => {
     await visits.prints(/reloaded/)
     expect(await (await fetch(url)).text()).toContain(`visit ${count},`)
   }
+})
+
+test('a connection that is on its way to a stopping worker reaches another one', async () => {
+  const { visits, url, workers } = await start(2)
+  // A replacement is last in turn, so the next connection goes to the other worker.
+  const [next = Number.NaN, replaced = Number.NaN] = workers()
+  process.kill(replaced, 'SIGKILL')
+  await visits.prints(/http:/, 3)
+
+  // As on a loaded machine, the primary runs only after the worker had the time to leave.
+  visits.signal('SIGSTOP', 'first')
+  const client = await connectTo(url)
+  client.write('GET / HTTP/1.1\r\nHost: localhost\r\n\r\n')
+  process.kill(next, 'SIGTERM')
+  await sleep(3000)
+  visits.signal('SIGCONT', 'first')
+
+  expect(await text(addAbortSignal(AbortSignal.timeout(30_000), client))).toContain('visit 1,')
+  await expect.poll(workers).not.toContain(next)
+})
+
+test('a connection without a request does not block a reload', async () => {
+  const { visits, url } = await start(1)
+  await connectTo(url)
+  await fetch(url) // the worker has both connections now
+  await reload(visits, /reloaded/)
+  expect(visits.output).not.toMatch(/crashed|killed/)
 })
 
 test('a reload ends if a new worker exits, and the next reload works', async () => {
