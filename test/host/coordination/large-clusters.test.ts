@@ -171,3 +171,18 @@ test('workers count together beside members without a limiter, and reject when n
     await expect(hitAll(cluster, 'w1')).rejects.toMatchObject({ reason: 'unreachable' })
   }
 })
+
+test.each([1, 2, 3])(
+  'the seats reach a member that stays, also if the oldest 36 leave at once: seed %i',
+  async (seed) => {
+    await using cluster = await settled({ nodes: 36, seed, options: { logger: false } })
+    const claim = (name: string) =>
+      cluster.complete(cluster.node(name).claim('sale', { ttlMs: 600_000 }))
+    await claim('n1')
+    const blue = cluster.nodes
+    for (const { name } of blue) cluster.start(`new-${name}`)
+    await claim('new-n1')
+    await cluster.complete(Promise.all(blue.map((node) => node.leave())))
+    expect(await claim('new-n2')).toBe(false)
+  },
+)

@@ -58,7 +58,15 @@ export async function review(parts: ReviewParts, options: ReviewOptions): Promis
   polled = new Map([...polled, ...(await envoy.pollQuickly(wanted))])
   const isListed = [...term.seats].every(({ listedBy }) => listedBy !== undefined)
   const listed = isListed && wanted.length === 0 ? undefined : await lookUpNames(parts)
-  const seats = nextSeats(parts, polled, listed)
+  let seats = nextSeats(parts, polled, listed)
+  // All that were asked may leave too, as the old half of a blue-green deployment does.
+  while (seats.length === 0) {
+    const further = youngestBut(parts, new Set([...polled.keys(), ...wanted]))
+    if (further.length === 0) break
+    wanted.push(...further)
+    polled = new Map([...polled, ...(await envoy.pollQuickly(further))])
+    seats = nextSeats(parts, polled, listed)
+  }
   const isStuck = [...polled.values()].some(
     ({ process, promised }) =>
       promised > term.id && term.seats.some((seat) => seat.process === process),
@@ -155,6 +163,14 @@ export function wantedSeats(parts: Known, vacated = 0): readonly string[] {
   const spare = applicants.others.filter(({ name }) => !chosen.includes(name))
   spare.sort((one, other) => one.bornMs - other.bornMs)
   return [...chosen, ...spare.slice(0, 2 * vacated).map(({ name }) => name)]
+}
+
+/** Deployments end the old members, so the youngest are most likely to stay. */
+function youngestBut({ attendance, host }: Known, asked: ReadonlySet<string>): readonly string[] {
+  return [...host.roster.names]
+    .filter((name) => !asked.has(name) && attendance.mayApply(name))
+    .sort((one, other) => attendance.bornMs(other) - attendance.bornMs(one))
+    .slice(0, 2 * SEATS_MAX)
 }
 
 /** A seat that is only late stays. */
