@@ -9,6 +9,8 @@ import { codeOf, messageOf } from './base/thrown.ts'
 /** Outlasts a DNS cache of 30 s that lists only ended instances, and the pause until the next try. */
 const START_MS = 90_000
 const LEAVE_MS = 1000
+const WAIT_LONGER =
+  'To wait longer, pass waitUntilReady: false, and await node.ready({ timeoutMs })'
 
 /** Ends the node before it rejects, since the caller never gets it. */
 export async function awaitStart(
@@ -23,6 +25,6 @@ export async function awaitStart(
     const { cause } = error as Error
     if (!isTimeout(error)) throw codeOf(cause) === 'HEARSAY_DATA_DIR' ? cause : error
     const text = messageOf(error).replace(/^ready: not/, 'createNode: not ready')
-    throw new HearsayError('HEARSAY_TIMEOUT', text)
+    throw new HearsayError('HEARSAY_TIMEOUT', `${text}. ${WAIT_LONGER}`)
   }
 }

@@ -87,7 +87,7 @@ export function lateText(
   const next = round.unresolved.some(({ isAbsent }) => isAbsent)
     ? FIRST_INSTANCE_HINT
     : `run hearsay doctor on both sides to find the cause${isVacant(round) ? FIRST_DEPLOYMENT_HINT : ''}`
-  return `could not join any member: ${listed(problems, '; ')}. The node keeps trying; ${next}`
+  return `could not join any member: ${listed(problems, '; ')}; ${next}`
 }
 
 function nameOf({ seed, address }: JoinTarget): string {

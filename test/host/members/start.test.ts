@@ -61,7 +61,7 @@ test('a start beside a blocked seed rejects with the cause despite aloneAfterMs,
   await expect(cluster.add('new', { ...QUIET, aloneAfterMs: 5000 })).rejects.toMatchObject({
     code: 'HEARSAY_TIMEOUT',
     message: expect.stringMatching(
-      /^createNode: not ready within 95000 ms.*accepts connections but/,
+      /^createNode: not ready within 95000 ms.*accepts connections but.*waitUntilReady: false/,
     ),
   })
   expect(cluster.names).toEqual(['n1'])
