@@ -11,7 +11,7 @@ import { HearsayError, type Millis } from '../../core/index.ts'
 import type { OnceOptions } from '../../host/api/once-api.ts'
 import { isLeaving } from '../../host/base/is-leaving.ts'
 import type { Role } from '../../host/coordination/schedules/hold.ts'
-import { jobKeyOf } from '../../host/coordination/schedules/run-notes.ts'
+import { jobKeyOf, NOTE_MS } from '../../host/coordination/schedules/run-notes.ts'
 import { type Failure, type HeldKey, type JobNode, loggerOf, type RunHold } from './job-node.ts'
 import { beginSpan, type DueRun, fieldsOf, runJob } from './job-run.ts'
 import type { ScheduleOptions } from './options.ts'
@@ -60,6 +60,7 @@ export class RunDriver {
   /** Keeps the note of the run open, and writes to its history. */
   #note!: RunHold
   readonly #askedMs: Millis
+  readonly #origin: string | undefined
   /** The job, once it has begun. */
   #job: Promise<unknown> | undefined
   #stopping: Promise<unknown> | undefined
@@ -70,6 +71,7 @@ export class RunDriver {
   constructor(parts: DriverParts, role: Role) {
     this.#parts = parts
     this.#askedMs = parts.host.now()
+    this.#origin = parts.host.councilOrigin()
     const { intervalMs = 0 } = parts.due
     this.#state = firstState(role, parts.options.takeOver ?? true, intervalMs > 0)
   }
@@ -127,7 +129,10 @@ export class RunDriver {
         return host.pause(pauseMs).then(() => DONE)
       case 'read-note': {
         const candidate = this.#isStopped && !isFirstTry ? 'not-ticked' : this.#parts.candidate()
-        return this.#note.history().then((status) => ({ kind: 'noted', status, candidate }))
+        const trustsKey = this.#trustsKey
+        return this.#note
+          .history()
+          .then((status) => ({ kind: 'noted', status, candidate, trustsKey }))
       }
       case 'count-start':
         return this.#note.countStart().then(() => DONE)
@@ -191,6 +196,12 @@ export class RunDriver {
     // A note of its own would hide the runner that the replicas know.
     this.#note = host.hold(due, isLate ? 'found' : 'runs')
     return GRANTED
+  }
+
+  get #trustsKey(): boolean {
+    const { host, due } = this.#parts
+    const isRecent = !due.isLate && host.now() < this.#askedMs + NOTE_MS
+    return isRecent && host.councilOrigin() === this.#origin
   }
 
   #beginTurn(): RunEvent {

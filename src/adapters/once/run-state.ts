@@ -26,11 +26,19 @@ export type Step =
 
 export type LossCause = 'no-take-over' | 'keeps-failing' | 'unscheduled'
 
+interface Noted {
+  readonly kind: 'noted'
+  readonly status: RunStatus
+  readonly candidate: Candidate
+  /** A finished run would still have its key: the tick is recent, and the council has lost no keys since. */
+  readonly trustsKey: boolean
+}
+
 export type RunEvent =
   | { readonly kind: 'granted' }
   /** This member has the key, and must not react: its job was stopped, or it may have missed the end of the run. */
   | { readonly kind: 'unfit' }
-  | { readonly kind: 'noted'; readonly status: RunStatus; readonly candidate: Candidate }
+  | Noted
   /** The step has completed; or its interval or the key of `noOverlap` was not to be had. */
   | { readonly kind: 'done' | 'refused' | 'interrupted' }
   /** The job may not begin, since its key is lost or the node leaves. */
@@ -92,7 +100,7 @@ export function next(state: RunState, event: RunEvent): RunState {
     case 'unfit':
       return to({ step: 'withdraw' })
     case 'noted':
-      return afterNote(state, event.status, event.candidate)
+      return afterNote(state, event)
     case 'revoked':
       return to({ step: 'decline' })
     case 'done':
@@ -161,12 +169,14 @@ function endAfterRejection(state: RunState, error: unknown, isCancelled: boolean
   return { step: 'end', isOver: false, failure: { error } }
 }
 
-function afterNote(state: RunState, status: RunStatus, candidate: Candidate): RunState {
+function afterNote(state: RunState, { status, candidate, trustsKey }: Noted): RunState {
   // The seats may lack its end: after a stall, or if a member of 0.10.0 has run it.
   if (status.isOver) return { ...state, at: { step: 'finish' } }
   const seemsNew = state.role === 'runs' && status.runner === undefined
+  // The free key shows that no run has finished. One may have been cut off, which only `takeOver` may repeat.
+  const mayHaveRun = status.mayHaveRun && !(trustsKey && state.takeOver)
   // A tick of a slow clock looks punctual. Later runs prove nothing then, since their clock may have been far ahead.
-  if ((seemsNew && status.mayHaveRun) || (state.role === 'runs' && status.hasRun)) {
+  if ((seemsNew && mayHaveRun) || (state.role === 'runs' && status.hasRun)) {
     const error = new HearsayError('HEARSAY_TIMEOUT', TOO_LATE, { reason: 'busy' })
     return { ...state, at: { step: 'finish', failure: { error } } }
   }

@@ -48,6 +48,7 @@ export class OpenRuns implements Part {
   readonly histories: Histories
   readonly #host: TableHost
   readonly #budget: Budget
+  readonly #council: Leases['council']
   /** The next start finds the open notes. */
   readonly #isStored: boolean
   readonly #holdParts: HoldParts
@@ -68,6 +69,7 @@ export class OpenRuns implements Part {
     const { clock, onRequest, selfName } = tables.host
     this.#host = tables.host
     this.#budget = budget.part()
+    this.#council = council
     this.#nextQuestion = new Deadline(clock, () => void this.#askOwners())
     const onLeave = () => {
       for (const hold of this.#holds) hold.leave()
@@ -100,6 +102,11 @@ export class OpenRuns implements Part {
   /** The time on the steady clock of this node. */
   now(): Millis {
     return this.#host.clock.now()
+  }
+
+  /** Changes when a roll call founds a council, which may lack the keys of finished runs. */
+  councilOrigin(): string | undefined {
+    return this.#council.term?.origin
   }
 
   /** Resolves after this time, or when the node stops. */
@@ -146,11 +153,16 @@ export class OpenRuns implements Part {
   /** Another member usually repeats or reports an open run. If none stays, the last trace of it is this node's log. */
   #logAbandoned(): void {
     const { logger, roster, selfName } = this.#host
-    const { handOver, notes } = this.table
+    const { handOver, notes, records } = this.table
     // A living runner may still finish, and otherwise logs its run itself.
     const isElsewhere = ({ runner = selfName }: Note) =>
       runner !== selfName && (roster.names.has(runner) || roster.leaves.has(runner))
-    const noted = notes.open(this.now()).filter((note) => !isElsewhere(note))
+    // A member that was cut off can bring back the note of a run that has finished.
+    const isFinished = ({ job, plannedMs }: Note) => {
+      const record = records.get(job, this.now())
+      return record !== undefined && hasFinished(record, plannedMs)
+    }
+    const noted = notes.open(this.now()).filter((note) => !isElsewhere(note) && !isFinished(note))
     // A runner has dropped its note if other members own the row.
     const unfinished = [...noted, ...this.histories.ownRuns.open()]
     for (const { job, plannedMs } of unfinished) {

@@ -2,6 +2,7 @@
 
 import { expect, test, vi } from 'vitest'
 import { runOnce, type ScheduledRun, type ScheduleOptions } from '../../../../src/adapters/once.ts'
+import { openRunsOf } from '../../../../src/host/coordination/schedules/open-runs.ts'
 import type { Node } from '../../../../src/index.ts'
 import type { SimClusterOptions } from '../../../../src/testing/index.ts'
 import { loggerTo } from '../rig.ts'
@@ -67,6 +68,8 @@ test.each([{}, { takeOver: true }])(
     const rig = await loggingRig(options)
     const { cluster } = rig
     // The keys of the runs seem to be another council's, since they end at once.
+    const origin = vi.spyOn(openRunsOf(cluster.node('n1')), 'councilOrigin')
+    origin.mockImplementation(() => `founded at ${cluster.nowMs}`)
     for (const node of cluster.nodes) {
       const { once } = node
       vi.spyOn(node, 'once').mockImplementation(async (key, job, terms) => {
@@ -222,4 +225,28 @@ test('a member that is cut off does not say that a job has never run', async () 
     cluster.heal()
     await cluster.until(() => cluster.viewsAgree())
   }
+})
+
+test('a tick runs after ten later ones, if the bid of a silent member has kept its key', async () => {
+  const rig = await loggingRig()
+  const [n1, ...others] = rig.cluster.nodes as [Node, ...Node[]]
+  // The bid of n1 arrives, and the answers do not.
+  for (const { name } of others) rig.cluster.cut(name, 'n1')
+  const first = [1, 2, 3, 4]
+  for (const day of first) await rig.tick(day, {}, [n1], 2)
+  for (const { name } of others) rig.cluster.cut('n1', name)
+  for (const day of first) await rig.tick(day, {}, others, 2)
+  for (let day = 5; day <= 24; day++) await rig.tick(day, {}, others, 2000)
+  expect(rig.runs.at(-1)?.plannedMs).toBe(tickOf(24).date.getTime())
+  expect(rig.runs.filter(({ result }) => result === 'succeeded')).toHaveLength(24)
+})
+
+test('the last member does not call a run unfinished whose note has returned after its end', async () => {
+  const rig = await loggingRig()
+  for (let day = 1; day <= 10; day++) await rig.tick(day)
+  const plannedMs = tickOf(1).date.getTime()
+  void openRunsOf(rig.cluster.node('n1')).hold({ job: 'report', plannedMs }, 'found')?.history()
+  await rig.cluster.run(10)
+  for (const node of rig.cluster.nodes) await rig.cluster.complete(node.leave())
+  expect(rig.said('run is unfinished')).toEqual([])
 })
