@@ -14,6 +14,8 @@ import { seedHost } from './resolve.ts'
 
 const TWO_STEPS =
   'give all members a key from `hearsay keygen` (keyring, HEARSAY_KEY), or set plaintext: true (--plaintext) if anyone who reaches the port may join'
+const ALLOW_FOLDER =
+  'create the first of these folders, and name it in --allow-fs-read and --allow-fs-write'
 const STAYS = `a node without a key stays on this machine; ${TWO_STEPS}`
 const NEEDS_LABEL =
   'needed to join without a key, or all your projects on this machine form one cluster; give each project its own'
@@ -59,7 +61,8 @@ async function keyFor({ seeds }: Plan): Promise<Uint8Array> {
   // A node that joins nobody needs no file, as in a test on a read-only file system.
   if (seeds.length === 0)
     return Uint8Array.from(ofProcess('key without a file', () => nodeCrypto().randomBytes(32)))
+  const next = found.problem.includes('ERR_ACCESS_DENIED') ? ALLOW_FOLDER : TWO_STEPS
   throw configError(
-    `keyring: not set, and the automatic key cannot be stored (${found.problem}); ${TWO_STEPS}`,
+    `keyring: not set, and the automatic key cannot be stored (${found.problem}); ${next}`,
   )
 }

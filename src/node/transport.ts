@@ -226,9 +226,12 @@ function adviceFor(error: unknown, host: string, port: number): string {
   }
 }
 
+const NEEDS_NET = 'node --permission refuses the network; add --allow-net'
+
 function bindFailed(cause: unknown, what: string): HearsayError {
   const code = codeOf(cause)
-  const text = code === '' ? what : `${what} (${code})`
+  const problem = code === 'ERR_ACCESS_DENIED' ? NEEDS_NET : what
+  const text = code === '' ? problem : `${problem} (${code})`
   return new HearsayError('HEARSAY_BIND_FAILED', text, { cause, reason: code })
 }
 

@@ -7,8 +7,17 @@ import { join, resolve } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { NEWEST } from './support/project.ts'
 
+const MODEL = ['--permission', `--allow-fs-read=${resolve(NEWEST, '../..')}/*`]
+
+function errorOf(flags: readonly string[], more = {}): string {
+  const options = JSON.stringify({ label: 'a', join: 'localhost', bind: 'localhost', ...more })
+  const start = `(await import('hearsay')).createNode(${options})`
+  const program = [...MODEL, ...flags, '--input-type=module', '-e', `await ${start}`]
+  return spawnSync(process.execPath, program, { cwd: NEWEST, encoding: 'utf8' }).stderr
+}
+
 function run(flags: readonly string[], ...words: string[]) {
-  const model = ['--permission', `--allow-fs-read=${resolve(NEWEST, '../..')}/*`, '--allow-net']
+  const model = [...MODEL, '--allow-net']
   const program = [...model, ...flags, `${NEWEST}/programs/permission.mjs`, ...words]
   const { stdout, stderr } = spawnSync(process.execPath, program, {
     encoding: 'utf8',
@@ -26,4 +35,12 @@ test('a data folder needs access to itself alone', () => {
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const flags = ['read', 'write'].map((right) => `--allow-fs-${right}=${folder}`)
   expect(run(flags, folder)).toBe('done\n')
+})
+
+test('a node that may not store its automatic key names the flags, and not plaintext', () => {
+  expect(errorOf(['--allow-net'])).toMatch(/create the first of these folders.*--allow-fs-write\b/)
+})
+
+test('a node that may not use the network names the flag', () => {
+  expect(errorOf([], { plaintext: true })).toContain('add --allow-net')
 })
