@@ -244,8 +244,8 @@ test('a tick runs after ten later ones, if the bid of a silent member has kept i
 test('the last member does not call a run unfinished whose note has returned after its end', async () => {
   const rig = await loggingRig()
   for (let day = 1; day <= 10; day++) await rig.tick(day)
-  const plannedMs = tickOf(1).date.getTime()
-  void openRunsOf(rig.cluster.node('n1')).hold({ job: 'report', plannedMs }, 'found')?.history()
+  const run = { job: 'report', plannedMs: tickOf(1).date.getTime(), noOverlap: false, dueMs: 0 }
+  void openRunsOf(rig.cluster.node('n1')).hold(run, 'found')?.history()
   await rig.cluster.run(10)
   for (const node of rig.cluster.nodes) await rig.cluster.complete(node.leave())
   expect(rig.said('run is unfinished')).toEqual([])
