@@ -90,7 +90,6 @@ test('a member forgets no old tombstones while a newcomer fetches from it', () =
   // So many tombstones go after a minute. A join makes members look for them.
   cluster.run(59_800)
   fetchValues(cluster)
-  cluster.run(200)
   cluster.start('other')
   cluster.join('other', 'b')
   cluster.run(seconds(1))
