@@ -1,7 +1,7 @@
 // The next holder of a lock sees writes that are so old that the seats have forgotten their traces.
 
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { isForgotten, Traces } from '../../../src/host/coordination/leases/protocol/traces.ts'
+import { Traces } from '../../../src/host/coordination/leases/protocol/traces.ts'
 import { EarlierWrites } from '../../../src/host/messaging/messages/earlier-writes.ts'
 import type { Node } from '../../../src/index.ts'
 import { type SimCluster, simCluster } from '../../../src/testing/index.ts'
@@ -28,9 +28,10 @@ async function writeAndForget(cluster: SimCluster): Promise<void> {
   await cluster.run(26 * HOUR_MS)
   await cluster.complete(n1.lock('coffee', () => prices(n1).set('coffee', 1)))
   await cluster.run(1000)
-  const rows = keep.mock.contexts.flatMap((traces) => (traces as Traces).rowsOf('hearsay:lock tea'))
+  const tables = keep.mock.contexts as Traces[]
   keep.mockRestore()
-  expect(new Set(rows.map(isForgotten))).toEqual(new Set([true]))
+  expect(tables.flatMap((traces) => traces.rowsOf('hearsay:lock tea'))).toEqual([])
+  expect(tables.some((traces) => traces.hasForgotten)).toBe(true)
 }
 
 function spyOnCatchUps() {

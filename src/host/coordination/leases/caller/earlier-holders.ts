@@ -10,14 +10,7 @@ import { isLiving, type WriteMark } from '../../../../core/index.ts'
 import { ENDED } from '../../../base/async/on-abort.ts'
 import { pause } from '../../../base/async/waiting.ts'
 import type { TableHost } from '../../hand-over/table.ts'
-import {
-  isForgotten,
-  isLoss,
-  type Loss,
-  type Trace,
-  type TraceRow,
-  type Traces,
-} from '../protocol/traces.ts'
+import { isLoss, type Loss, type Trace, type TraceRow, type Traces } from '../protocol/traces.ts'
 import { OldWrites, type OldWritesParts } from './old-writes.ts'
 
 /** The usual time for writes to arrive, and for healthy members to answer. */
@@ -46,9 +39,9 @@ export class EarlierHolders {
    * writes are still missing.
    */
   await(key: string): Promise<readonly Trace[] | undefined> | undefined {
-    const all = this.#parts.traces.rowsOf(key)
-    const rows = all.filter((row) => !this.#isSeen(row))
-    const old = all.some(isForgotten) ? this.#old.await() : undefined
+    const { traces } = this.#parts
+    const rows = traces.rowsOf(key).filter((row) => !this.#isSeen(row))
+    const old = traces.hasForgotten ? this.#old.await() : undefined
     if (old === undefined) return rows.length === 0 ? undefined : this.#await(key, rows)
     return old.then((mayBegin) => (mayBegin ? this.#await(key, rows) : undefined))
   }

@@ -6,8 +6,8 @@
 // writer. A caller tells each seat how far it has read a bucket, and receives only what has changed. If no holder has
 // written state or crashed, the table stays empty, and messages have none of these fields.
 //
-// A trace is kept for a day. Copies carry its age, so a new seat does not keep it longer. The bucket then gets the trace
-// `FORGOTTEN`, which stands for all writes of that age (caller/old-writes.ts).
+// A trace is kept for a day. Copies carry its age, so a new seat does not keep it longer. A further bucket, which
+// concerns all keys, then gets a trace that stands for all writes of that age (caller/old-writes.ts).
 
 import { BoundedMap } from '../../../../core/base/bounded-map.ts'
 import type { Millis, WriteMark } from '../../../../core/index.ts'
@@ -18,6 +18,7 @@ import { feedOf, readMark } from '../../../messaging/messages/earlier-writes.ts'
 import { readCount } from '../../council/messages.ts'
 
 const BUCKETS = 64
+const FORGOTTEN_BUCKET = BUCKETS
 /** A bucket forgets the writer that has been quiet for the longest time. */
 const TRACES_MAX = 256
 const SEATS_MAX = 16
@@ -36,10 +37,7 @@ export type Trace = WriteMark | Loss
 
 export const isLoss = (trace: Trace): trace is Loss => 'token' in trace
 
-/** No member has the empty name. */
 const FORGOTTEN: Loss = { name: '', token: 0, isSettled: true }
-
-export const isForgotten = ({ trace }: TraceRow): boolean => trace.name === FORGOTTEN.name
 
 export interface TraceRow {
   readonly bucket: number
@@ -61,6 +59,8 @@ export interface TraceNews {
 export type Cursors = Readonly<Record<string, unknown>>
 
 const bucketOf = (key: string) => (hashOf(key).low >>> 0) % BUCKETS
+const bucketsOf = (keys: readonly string[]) =>
+  keys.length === 0 ? [] : [...new Set(keys.map(bucketOf)), FORGOTTEN_BUCKET]
 const NONE: readonly never[] = []
 
 export class Traces {
@@ -85,7 +85,7 @@ export class Traces {
   keep(bucket: number, trace: Trace, ageMs: Millis = 0): void {
     const nowMs = this.#clock.now()
     if (nowMs >= this.#sweepMs) this.#sweep(nowMs)
-    if (ageMs >= TRACE_KEPT_MS) return this.keep(bucket, FORGOTTEN)
+    if (ageMs >= TRACE_KEPT_MS) return this.keep(FORGOTTEN_BUCKET, FORGOTTEN)
     const rows = this.#buckets.get(bucket) ?? new BoundedMap(TRACES_MAX)
     const id = isLoss(trace) ? `loss ${trace.name}` : feedOf(trace)
     const before = rows.get(id)
@@ -101,11 +101,18 @@ export class Traces {
 
   #sweep(nowMs: Millis): void {
     this.#sweepMs = nowMs + SWEEP_EVERY_MS
+    let hasForgotten = false
     for (const [bucket, rows] of this.#buckets) {
-      const old = [...rows].filter(([, row]) => this.ageOf(row) === TRACE_KEPT_MS)
-      for (const [id] of old) rows.delete(id)
-      if (old.length > 0) this.keep(bucket, FORGOTTEN)
+      for (const [id, row] of rows)
+        if (this.ageOf(row) === TRACE_KEPT_MS) hasForgotten = rows.delete(id)
+      if (rows.size === 0) this.#buckets.delete(bucket)
     }
+    if (hasForgotten) this.keep(FORGOTTEN_BUCKET, FORGOTTEN)
+  }
+
+  /** Whether this node or a seat has ever forgotten a trace. */
+  get hasForgotten(): boolean {
+    return this.#buckets.has(FORGOTTEN_BUCKET)
   }
 
   /** The rows that concern a key. */
@@ -129,14 +136,14 @@ export class Traces {
   cursorsFor(seat: string, keys: () => readonly string[]): Cursors | undefined {
     const cursors = this.#cursorsBySeat.get(seat)
     if (cursors === undefined) return undefined
-    const buckets = keys().map(bucketOf)
+    const buckets = bucketsOf(keys())
     return Object.fromEntries(buckets.map((bucket) => [bucket, cursors.get(bucket)]))
   }
 
   /** What a caller has not read about these keys. A cursor of an earlier process of this name counts as none. */
   newsFor(keys: () => readonly string[], cursors: Cursors): readonly TraceNews[] | undefined {
     if (this.#buckets.size === 0) return undefined
-    const news = [...new Set(keys().map(bucketOf))].flatMap((bucket) => {
+    const news = bucketsOf(keys()).flatMap((bucket) => {
       const [process, version] = String(cursors[bucket]).split(' ')
       const since = (process === this.#processId && Number(version)) || 0
       const rows = this.#rowsIn(bucket).filter((row) => row.version > since)
@@ -175,13 +182,14 @@ export function readTrace(value: unknown): Trace {
   return { name: textOf(name), token: readCount(token), isSettled: isSettled === true }
 }
 
-export const readBucket = (value: unknown): number => Math.floor(numberOf(value, 0, BUCKETS - 1))
+export const readBucket = (value: unknown): number =>
+  Math.floor(numberOf(value, 0, FORGOTTEN_BUCKET))
 
 export const readAge = (value: unknown): Millis => numberOf(value, 0, TRACE_KEPT_MS)
 
 export function readNews(value: unknown): readonly TraceNews[] | undefined {
   if (value === undefined) return undefined
-  return listOf(value, BUCKETS).map((one) => {
+  return listOf(value, BUCKETS + 1).map((one) => {
     const { bucket, cursor, traces, agesMs } = fieldsOf(one)
     return {
       bucket: readBucket(bucket),
