@@ -236,7 +236,7 @@ export class Council {
     const hasRestarted = attendance.memberChanged(member, change)
     if (change === 'suspect' || !member.hearsay) return hasRestarted
     if (hasRestarted || change !== 'update') this.#informed.delete(name)
-    if (!this.#host.roster.lives(name)) envoy.unanswered.delete(name)
+    if (!this.#host.roster.lives(name)) envoy.forget(name)
     const isSeat = this.term?.seats.some((seat) => seat.name === name) === true
     if (isSeat) this.#ranking = undefined
     if (isSeat && this.term) attendance.checkQuorum(this.term, false)

@@ -36,6 +36,12 @@ interface Cursor {
   whole: number
 }
 
+interface Cursors {
+  readonly process: string
+  readonly pulled: Cursor
+  readonly pushed: Cursor
+}
+
 export type Answers = ReadonlyMap<string, Answer>
 
 export interface EnvoyParts {
@@ -53,9 +59,7 @@ export class Envoy {
   /** The members that owe an answer, each with the number of questions that still wait. */
   readonly unanswered = new Map<string, number>()
   readonly #parts: EnvoyParts
-  readonly #cursorsByProcess = new BoundedMap<string, Record<'pulled' | 'pushed', Cursor>>(
-    CURSORS_MAX,
-  )
+  readonly #cursorsByName = new BoundedMap<string, Cursors>(CURSORS_MAX)
 
   constructor(parts: EnvoyParts) {
     this.#parts = parts
@@ -109,7 +113,7 @@ export class Envoy {
   /** Merges the claims that the member had when it gave this answer. Returns whether all have arrived. */
   async pull(name: string, { process, version }: Answer): Promise<boolean> {
     const { host, records } = this.#parts
-    const { pulled } = this.#cursorsOf(process)
+    const { pulled } = this.#cursorsOf(name, process)
     while (name !== host.selfName && pulled.whole < version) {
       const answer = await this.ask(name, { op: 'pull', since: pulled.next })
       if (answer?.process !== process || answer.page === undefined) return false
@@ -123,7 +127,7 @@ export class Envoy {
   /** Sends the claims that this node has now. Returns whether that process has confirmed all. */
   async push(name: string, process: string): Promise<boolean> {
     const { host, records } = this.#parts
-    const [{ pushed }, { version }] = [this.#cursorsOf(process), records]
+    const [{ pushed }, { version }] = [this.#cursorsOf(name, process), records]
     while (name !== host.selfName && pushed.whole < version) {
       const page = records.page(pushed.next)
       const answer = await this.ask(name, { op: 'push', rows: page.rows })
@@ -133,12 +137,19 @@ export class Envoy {
     return true
   }
 
-  #cursorsOf(process: string) {
-    const cursors = this.#cursorsByProcess.get(process) ?? {
-      pulled: { next: 0, whole: 0 },
-      pushed: { next: 0, whole: 0 },
-    }
-    this.#cursorsByProcess.setNewest(process, cursors)
+  /** Forgets a member that has failed or left. If it returns, its next copy is a whole one. */
+  forget(name: string): void {
+    this.unanswered.delete(name)
+    this.#cursorsByName.delete(name)
+  }
+
+  #cursorsOf(name: string, process: string): Cursors {
+    const known = this.#cursorsByName.get(name)
+    const cursors =
+      known?.process === process
+        ? known
+        : { process, pulled: { next: 0, whole: 0 }, pushed: { next: 0, whole: 0 } }
+    this.#cursorsByName.setNewest(name, cursors)
     return cursors
   }
 }
