@@ -185,6 +185,8 @@ class Answer {
     const hasSuccessor = world.runs.some(
       (one) => one.name === run.name && one.startMs >= run.exitMs && one.startMs <= settledMs,
     )
+    // Without the council, a member cannot tell lost hosts from a partition, behind which the run may have ended.
+    if (!hasCouncil(world, run.exitMs, settledMs)) return false
     if (this.#read.failed.includes(run.name) && !hasSuccessor) return true
     const freeMs = run.exitMs + LEASE_MS + 2 * this.#reportMs
     const isAwaited = this.#job.ticks.some(

@@ -229,8 +229,12 @@ function hasCause(
   const publishes = world.calls.filter(
     (call) => call.what.includes('publish') && call.atMs <= gapMs,
   )
+  // A process that is cut off cannot know whether the other side publishes.
+  const members = world.runs.filter(({ startMs, stopMs }) => startMs <= gapMs && stopMs > sinceMs)
+  const silent = members.filter((one) => one !== run && !world.isHealthy(sinceMs, gapMs, one, run))
   return (
     hasMissed ||
+    2 * silent.length >= members.length ||
     [...new Set(publishes.map((call) => call.run))].some((publisher) => {
       if (areWorkers(publisher, run) || !world.isHealthy(sinceMs, gapMs, publisher, run))
         return true
