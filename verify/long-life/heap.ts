@@ -27,7 +27,8 @@ const SLACK_BYTES = 50_000
 const OUTSIDE =
   /^(Virtual|SimCluster$|Network$|Agenda$|ClusterLog$|WaitingCalls$|global|system \/ NativeContext)/
 const ENGINE = ['code', 'object shape', 'hidden', 'synthetic']
-const CONTAINER = /^(Object|Array|Map|WeakMap|Set|Promise|\w+Array|ArrayBuffer|system.*)$/
+const CONTAINER =
+  /^(Object|Array|Map|BoundedMap|WeakMap|Set|Promise|\w+Array|ArrayBuffer|system.*)$/
 
 class HeapRoot {
   node: Node | undefined
