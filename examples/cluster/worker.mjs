@@ -20,8 +20,8 @@ const server = createServer(async (_request, response) => {
   response.end(`visit ${visits.value}, answered by ${node.name}\n`)
 })
 server.listen(Number(PORT), 'localhost', () => {
-  console.log(`${node.name}: http://localhost:${server.address().port}`)
   process.send?.('ready')
+  console.log(`${node.name}: http://localhost:${server.address().port}`)
 })
 
 async function stop() {
