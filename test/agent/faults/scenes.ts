@@ -188,6 +188,7 @@ export const SCENES: Readonly<Record<Fault, Scene>> = {
   unawaited: {
     finding: /on n3 \(carts/,
     begin: ({ n3 }) => ({ step: (at) => void n3.state.map('carts').set('ann', at, { acks: 4 }) }),
+    alsoFires: ['FaultLasts acks'],
   },
   unreadable: {
     finding: /on n3 \(carts/,
@@ -254,6 +255,7 @@ export const SCENES: Readonly<Record<Fault, Scene>> = {
       }
     },
     steps: 8,
+    alsoFires: ['FaultLasts writes'],
   },
   label: {
     finding: /another label were dropped: .* on n3/,
