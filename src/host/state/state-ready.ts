@@ -56,6 +56,8 @@ export class CatchingUp {
   #search: Search | undefined
   /** What `ready` has reached among the present members. Each change of a member replaces this object. */
   #reached: { peersSynced?: number } = {}
+  /** The members that this node has met first. They may fall silent with the values before its search begins. */
+  #firstPeers: readonly string[] = []
 
   constructor(parts: StateReadyParts) {
     this.#parts = parts
@@ -75,12 +77,13 @@ export class CatchingUp {
     // A restarted seed is alone until its cluster finds it. The first instance is never found, and goes on.
     while ((await parts.joined({})).alone && parts.mayBeSought())
       await pause(parts.clock, SOUGHT_LOOK_MS)
-    if (reachablePeers(parts).length === 0) return
+    if (reachablePeers(parts).length + this.#firstPeers.length === 0) return
     const ended = new AbortController()
     const sync = new LivingSync(parts, () => ({ timeoutMs: STEP_MS, signal: ended.signal }))
     this.#search = this.#searchOf(() => ({}), sync)
     await this.#vouching.catchUp(this.#search)
     this.#search = undefined
+    this.#firstPeers = []
     await waitAtMost(parts.clock, { timeoutMs: OTHERS_MS }, sync.finish())
     ended.abort(ENDED)
   }
@@ -88,6 +91,8 @@ export class CatchingUp {
   /** A member that joins or returns may bring values, so the next `ready` compares again. */
   memberChanged(): void {
     this.#reached = {}
+    const isStarting = this.#parts.caughtUpMs() === Number.POSITIVE_INFINITY
+    if (isStarting && this.#firstPeers.length === 0) this.#firstPeers = reachablePeers(this.#parts)
   }
 
   /** Rejects after a timeout, unless the values are not `required`. */
@@ -138,6 +143,7 @@ export class CatchingUp {
       left,
       onCompare: () => sync.begin(),
       peers: () => reachablePeers(parts),
+      earlierPeers: this.#firstPeers,
       soughtUntilMs: parts.clock.now() + soughtMs,
       whyEnded: parts.whyEnded,
     })

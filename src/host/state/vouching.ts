@@ -44,6 +44,8 @@ export interface VouchingParts extends Pick<NodeMessages, 'request' | 'onRequest
 export interface SearchTerms {
   /** The other living members that this node can compare with. */
   readonly peers: () => readonly string[]
+  /** Members that may have gone before the search. */
+  readonly earlierPeers: readonly string[]
   /** The rest of the caller's time, and its signal. */
   readonly left: () => Waiting
   /** Until then, the search waits for a cluster that may be about to find a new seed. */
@@ -142,6 +144,7 @@ export class Search {
     this.#random = new Random(parts.clock.seed())
     this.#startMs = parts.clock.now()
     this.#progress = new WaitGroup(parts.clock, () => this.#isOver || this.#mayHurry)
+    for (const name of terms.earlierPeers) this.#peerByName.set(name, { round: 0 })
     this.#living()
   }
 

@@ -67,6 +67,21 @@ test('a start beside a blocked seed rejects with the cause despite aloneAfterMs,
   expect(cluster.names).toEqual(['n1'])
 })
 
+test.each([1, 2, 3, 4, 5, 6, 7, 8])(
+  'a start waits for the values of its only member, which blocks right after the join: seed %i',
+  async (seed) => {
+    await using cluster = await withAdmins({ nodes: 1, seed, delayMs: 30 })
+    const node = cluster.start('new')
+    const stop = node.on('member-join', ({ member }) => {
+      if (member.name !== 'n1') return
+      stop()
+      cluster.freeze('n1', 15_000)
+    })
+    await cluster.complete(node.ready({ timeoutMs: 60_000 }))
+    expect(adminsOf(node).get('admins')).toEqual(ADMINS)
+  },
+)
+
 test('an aborted start rejects with the reason, and ends the node', async () => {
   await using cluster = await withAdmins({ nodes: 1 })
   const abort = new AbortController()
