@@ -84,7 +84,11 @@ export class Deployments {
     const services = world.active.filter(({ role }) => role === 'service')
     random.shuffle(services)
     const { node } = this.#processes.start()
-    if (random.chance(0.5)) await node.ready({ timeoutMs: forMs }).catch(() => {})
+    const joined = new Promise<void>((resolve) =>
+      node.on('member-join', ({ member }) => member.name !== node.name && resolve()),
+    )
+    if (random.chance(0.5))
+      await Promise.race([joined, node.ready({ timeoutMs: forMs }).catch(() => {})])
     for (const run of services.slice(0, pick(random, [1, services.length])))
       if (world.active.includes(run)) this.#processes.pause(run, forMs)
   }
