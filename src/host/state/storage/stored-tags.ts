@@ -78,12 +78,13 @@ export class StoredTags {
     })
   }
 
-  /** Stores that a server of this build has applied a revalidation. */
+  /** Stores that a server of this build has applied a revalidation. Throws if that is invalid. */
   keep({ tag, version, expire }: StoredTag, build: string): void {
     const { clock, rows } = this.#parts
     if (!rows.isStored || tag.length > TAG_LENGTH_MAX) return
     const finite = Number.isFinite(expire) ? expire : undefined
-    this.#merge({ tag, version, expire: finite }, [build], clock.now())
+    // The tag may come from the event of another server. A wrong one would fail each later write of the storage.
+    this.#merge(readTag({ tag, version, expire: finite }), [build], clock.now())
   }
 
   /** Resolves when these are stored, after a failure, or after a second. */
