@@ -97,8 +97,8 @@ const rows: readonly Row[] = [
     defect: 'sends calls as soon as one seed has answered, which may have just started itself',
     aim: 'recovers',
     file: 'host/state/state-ready.ts',
-    find: 'if (reachablePeers(parts).length === 0) return',
-    replace: 'if (reachablePeers(parts).length >= 0) return',
+    find: 'this.#firstPeers.length === 0) return',
+    replace: 'this.#firstPeers.length >= 0) return',
   },
   {
     name: 'presence-outlives-process',

@@ -27,8 +27,8 @@ export const deploymentMutants: readonly Mutant[] = [
     patches: [
       {
         file: 'host/state/state-ready.ts',
-        find: 'if (reachablePeers(parts).length === 0) return',
-        replace: 'if (reachablePeers(parts).length >= 0) return',
+        find: 'this.#firstPeers.length === 0) return',
+        replace: 'this.#firstPeers.length >= 0) return',
       },
     ],
   },
