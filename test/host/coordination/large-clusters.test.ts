@@ -8,7 +8,7 @@ import { tablesOf } from '../../../src/host/coordination/hand-over/tables.ts'
 import { parentsOf } from '../../../src/host/coordination/leases/lines/line-tree.ts'
 import type { Node } from '../../../src/index.ts'
 import type { SimCluster } from '../../../src/testing/index.ts'
-import { type Run, recordedJob, seatsOf, settled } from './rig.ts'
+import { messagesOf, type Run, recordedJob, seatsOf, settled } from './rig.ts'
 
 const KEYS = Array.from({ length: 40 }, (_, i) => `key ${i}`)
 const linksOf = ({ nodes }: SimCluster) =>
@@ -72,6 +72,19 @@ test('among many busy members, a hit connects only to the owner of its key', asy
   for (const name of cluster.names) cluster.busy(name, 400)
   await cluster.complete(Promise.all(cluster.nodes.map((node) => hit(node, node.name))))
   expect(total() - before).toBeLessThanOrEqual(2 * 18)
+})
+
+test('among many members, the seats fall quiet again after a call has lacked its quorum', async () => {
+  await using cluster = await settled({ nodes: 18, options: { logger: false } })
+  const seats = await seatsOf(cluster)
+  const caller = cluster.nodes.find(({ name }) => !seats.includes(name)) as Node
+  await cluster.complete(caller.lock('first', () => {}))
+  for (const name of seats.slice(2)) cluster.freeze(name, 2500)
+  await cluster.complete(caller.lock('second', () => {}))
+  await cluster.run(40_000)
+  const before = messagesOf(cluster)
+  await cluster.run(20_000)
+  expect(messagesOf(cluster) - before).toBe(0)
 })
 
 test('1000 waiting members form one tree, with at most 40 at one parent', () => {

@@ -49,6 +49,8 @@ export class Reviewer {
   #ownSeat: Seat | undefined
   #isReviewing = false
   #doubts = false
+  /** The doubt comes from a call of this node. Polls pass on no other, or the seats would poll each other for ever. */
+  #isOwnDoubt = false
   /** A member or the term has changed since the last review began. */
   #isStale = false
   /** A leave need not wait for a hand-over of the seat any more. */
@@ -71,7 +73,7 @@ export class Reviewer {
 
   /** A call has found no term, or no quorum. A lone node needs no timer for its review. */
   doubt(): void {
-    this.#doubts = true
+    this.#doubts = this.#isOwnDoubt = true
     if (this.state === 'joining') this.state = 'running'
     if (this.#host.clock.now() >= this.#nextReviewMs) this.#ring()
     else this.#by(this.#nextReviewMs)
@@ -216,9 +218,9 @@ export class Reviewer {
   async #review(): Promise<void> {
     const { envoy } = this.#parts
     const needsRollCall = this.#parts.fence.isUp && this.#parts.fence.mayEnd
-    const options = { doubts: this.#doubts, mayCallRoll: this.#mayCallRoll, needsRollCall }
+    const options = { doubts: this.#isOwnDoubt, mayCallRoll: this.#mayCallRoll, needsRollCall }
     const before = this.#term
-    this.#doubts = false
+    this.#doubts = this.#isOwnDoubt = false
     this.#isReviewing = true
     // Only the end of the node rejects a review.
     const finding = await review(this.#parts, options).catch((): Finding => ({ kind: 'failed' }))
@@ -231,6 +233,7 @@ export class Reviewer {
       const isStarting = this.obstacle?.kind === 'starting'
       envoy.failures = isStarting ? FAILURES_AT_START : envoy.failures + 1
       this.#doubts ||= isStarting
+      this.#isOwnDoubt ||= isStarting && options.doubts
       this.#hasResigned ||=
         this.state === 'leaving' && (finding.kind === 'sound' || this.obstacle !== undefined)
     }
