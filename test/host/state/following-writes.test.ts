@@ -255,6 +255,21 @@ describe('the next holder', () => {
     expect(await cluster.complete(reading, { withinMs })).toBe(1)
   })
 
+  test('catches up once for all locks of a killed holder', async () => {
+    const { cluster, n1, n3, sleep } = await started(12)
+    const keys = upTo(20).map((at) => `tea ${at}`)
+    await cluster.complete(raise(n1))
+    for (const key of keys) n1.lock(key, () => sleep(60_000)).catch(() => {})
+    await cluster.run(100)
+    cluster.kill('n1')
+    await cluster.run(5000)
+    const comparisons = () => n3.metrics().state_syncs_total ?? 0
+    const before = comparisons()
+    for (const key of keys) expect(await cluster.complete(n3.lock(key, () => priceAt(n3)))).toBe(1)
+    expect(comparisons() - before).toBeGreaterThanOrEqual(10)
+    expect(comparisons() - before).toBeLessThan(30)
+  })
+
   test('does not wait until a lost holder is declared failed', async () => {
     const { cluster, n3, sleep } = await started(23)
     const holder = cluster.node('n12')

@@ -6,7 +6,7 @@
 // Invariant: a holder begins without the writes of a mark only if their writer is gone, or if this node refuses them.
 
 import { giveUpMs, silenceMs } from '../../../../core/base/waits.ts'
-import { isLiving, type WriteMark } from '../../../../core/index.ts'
+import { isLiving, type Millis, type WriteMark } from '../../../../core/index.ts'
 import { ENDED } from '../../../base/async/on-abort.ts'
 import { pause } from '../../../base/async/waiting.ts'
 import type { TableHost } from '../../hand-over/table.ts'
@@ -28,6 +28,8 @@ export interface EarlierHoldersParts extends OldWritesParts {
 export class EarlierHolders {
   readonly #parts: EarlierHoldersParts
   readonly #old: OldWrites
+  /** The last catch-up with all members, unless it has failed. */
+  #last: { readonly beganMs: Millis; readonly isDone: Promise<boolean> } | undefined
 
   constructor(parts: EarlierHoldersParts) {
     this.#parts = parts
@@ -65,7 +67,11 @@ export class EarlierHolders {
     const missing = rows.map(({ trace }) => trace)
     const losses = missing.filter(isLoss)
     const marks = missing.filter((trace): trace is WriteMark => !isLoss(trace))
-    const mayBegin = await Promise.all([this.#awaitLosses(losses), this.#awaitMarks(marks)])
+    const sinceMs = Math.max(...rows.map((row) => row.sinceMs))
+    const mayBegin = await Promise.all([
+      this.#awaitLosses(losses, sinceMs),
+      this.#awaitMarks(marks, sinceMs),
+    ])
     if (mayBegin.includes(false)) return undefined
     for (const row of rows) row.isSeen = true
     const settled = losses.flatMap((loss) => [
@@ -76,7 +82,24 @@ export class EarlierHolders {
     return settled
   }
 
-  async #awaitMarks(marks: readonly WriteMark[]): Promise<boolean> {
+  /**
+   * One catch-up serves all traces from before its start. A crash can leave some in every bucket, and a catch-up for
+   * each lock would keep a large cluster too busy to complete any.
+   */
+  #catchUp(sinceMs: Millis): Promise<boolean> {
+    const { host, writes } = this.#parts
+    if (this.#last !== undefined && this.#last.beganMs > sinceMs) return this.#last.isDone
+    const isDone: Promise<boolean> = writes
+      .catchUp(giveUpMs(host.paths, WAIT_MS))
+      .then((hasAll) => {
+        if (!hasAll && this.#last?.isDone === isDone) this.#last = undefined
+        return hasAll
+      })
+    this.#last = { beganMs: host.clock.now(), isDone }
+    return isDone
+  }
+
+  async #awaitMarks(marks: readonly WriteMark[], sinceMs: Millis): Promise<boolean> {
     const { host, writes } = this.#parts
     if (marks.length === 0) return true
     const waitMs = giveUpMs(host.paths, WAIT_MS)
@@ -85,7 +108,7 @@ export class EarlierHolders {
     const catchUp = async () => {
       const usualMs = marks.every((mark) => this.#lives(mark)) ? LIVING_MS : PROMPT_MS
       await pause(host.clock, silenceMs(host.paths, usualMs), ended.signal)
-      return (!ended.signal.aborted && (await writes.catchUp(WAIT_MS))) || arrivals
+      return (!ended.signal.aborted && (await this.#catchUp(sinceMs))) || arrivals
     }
     const outcome = await Promise.race([arrivals, catchUp()]).finally(() => ended.abort(ENDED))
     if (outcome === true) return true
@@ -95,13 +118,15 @@ export class EarlierHolders {
   }
 
   /** In a cluster without shared values, no holder waits for a silent member. */
-  async #awaitLosses(losses: readonly Loss[]): Promise<boolean> {
+  async #awaitLosses(losses: readonly Loss[], sinceMs: Millis): Promise<boolean> {
     const { host, writes } = this.#parts
     const { reads } = writes
     const isUnused = () => reads.stats().sharedKeys === 0 && reads.isFetching?.() !== true
     if (losses.length === 0) return true
     if (isUnused() && ((await writes.catchUp(PROMPT_MS)) || isUnused())) return true
-    if (await writes.catchUp(WAIT_MS, this.#peersFor(losses))) return true
+    const peers = this.#peersFor(losses)
+    if (await (peers === 'all' ? this.#catchUp(sinceMs) : writes.catchUp(WAIT_MS, peers)))
+      return true
     // The catch-up itself begins a pull from each silent member.
     if (reads.isFetching?.((name) => !host.paths.isDoubted(name)) === true) return false
     for (const { name } of losses) writes.reportStale(name)
