@@ -340,3 +340,10 @@ test('the first request of a single process is answered at once', async () => {
   await using cluster = await documents({ nodes: 1 })
   await cluster.complete(cluster.edit(cluster.node('n1'), { key: 'k' }), { withinMs: 5 })
 })
+
+test('the first request of a group takes at most six turns of a busy owner', async () => {
+  await using cluster = await documents({ nodes: 5 })
+  cluster.busy('n2', 200)
+  const asking = cluster.edit(cluster.node('n1'), { key: cluster.keyOf('n2') })
+  expect((await cluster.complete(asking, { withinMs: 1250 })).text).toBe('saved')
+})

@@ -393,7 +393,8 @@ export class Leases implements AttemptParts {
     }
     // No call gives up because of a lock, so its seats need not know that it begins.
     const isJob = call.kind !== 'lock'
-    if (isJob) await this.#nextIteration()
+    // A shard checks its lease before each request, and its caller waits.
+    if (isJob && call.kind !== 'request') await this.#nextIteration()
     if (lease.loss === undefined && pauses.ended === undefined) {
       if (!isJob) return lease
       // Rivals give up at this report. So the job begins in the same iteration, where no timer or signal can call
