@@ -15,6 +15,8 @@ import { SEASON_MS } from './seating.ts'
 import { isQuorum, type Seat, type Term } from './term.ts'
 
 const REMEMBERED_MAX = 4096
+/** No cache of the seeds lists an ended process for so long. */
+const ADDRESS_KEPT_MS = 86_400_000
 /** The verdicts that one partition causes fall within this time. */
 const VERDICT_MS = 60_000
 /** Release 0.10.0 announces the first version, and has no council. Any release announces the second if its tags are full. */
@@ -83,7 +85,8 @@ export class Attendance {
     if (!member.hearsay) return false
     const [before, address] = [this.#presenceByName.get(name), String(member.address)]
     if (!isLiving(member)) {
-      if (change !== 'forget') this.#noteAbsence(member, address)
+      if (change === 'forget') this.#forgetOldAddresses()
+      else this.#noteAbsence(member, address)
       return false
     }
     const isOther = before?.runId !== undefined && runId !== undefined && before.runId !== runId
@@ -124,6 +127,12 @@ export class Attendance {
     } else if (isLeaf) this.leafSilentMs = nowMs
     else if (!isOutdated || mayHaveExited) this.noteSilence({ name, address })
     else this.lostOutdated.setNewest(address, { name, address, isOutdated })
+  }
+
+  #forgetOldAddresses(): void {
+    const untilMs = this.#clock.now() - ADDRESS_KEPT_MS
+    for (const [address, endedMs] of this.#endedMsByAddress)
+      if (endedMs <= untilMs) this.#endedMsByAddress.delete(address)
   }
 
   noteSilence({ name, address }: Absentee): void {

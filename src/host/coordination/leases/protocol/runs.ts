@@ -11,6 +11,7 @@ const LAST_MAX = 250
 
 /** A run of this process that has not ended. */
 export interface OpenRun {
+  readonly number: number
   readonly id: string
   /** The members that may have a claim of it. */
   readonly recipients: Set<string>
@@ -19,9 +20,8 @@ export interface OpenRun {
 }
 
 export class Runs {
-  /** The ids of the last runs that have freed a key at another member. */
-  readonly lastFreed: string[] = []
   readonly #prefix: string
+  readonly #lastFreedNumbers: number[] = []
   readonly #openById = new Map<string, OpenRun>()
   readonly #finished = new ExpiringRows<{ untilMs: Millis; claim: Claim }>(FINISHED_MAX)
   #count = 0
@@ -35,8 +35,10 @@ export class Runs {
   }
 
   begin(): OpenRun {
+    const number = ++this.#count
     const run = {
-      id: this.#prefix + ++this.#count,
+      number,
+      id: this.#prefix + number,
       recipients: new Set<string>(),
       claim: undefined,
     }
@@ -51,8 +53,14 @@ export class Runs {
       this.#finished.setEvicting(id, { untilMs: now + FINISHED_MS, claim }, now)
   }
 
-  noteFreed({ id }: OpenRun): void {
-    if (this.lastFreed.push(id) > LAST_MAX) this.lastFreed.shift()
+  noteFreed({ number }: OpenRun): void {
+    const numbers = this.#lastFreedNumbers
+    if (numbers.push(number) > LAST_MAX) numbers.shift()
+  }
+
+  /** The ids of the last runs that have freed a key at another member. */
+  get lastFreed(): readonly string[] {
+    return this.#lastFreedNumbers.map((number) => this.#prefix + number)
   }
 
   /** The claims of the last runs whose keys stay taken. */

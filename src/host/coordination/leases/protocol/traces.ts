@@ -58,6 +58,11 @@ export interface TraceNews {
 
 export type Cursors = Readonly<Record<string, unknown>>
 
+interface SeatCursors {
+  readonly byBucket: Map<number, string>
+  readonly heardMs: Millis
+}
+
 const bucketOf = (key: string) => (hashOf(key).low >>> 0) % BUCKETS
 const bucketsOf = (keys: readonly string[]) =>
   keys.length === 0 ? [] : [...new Set(keys.map(bucketOf)), FORGOTTEN_BUCKET]
@@ -68,7 +73,7 @@ export class Traces {
   readonly #processId: string
   readonly #nextVersion: () => number
   readonly #buckets = new Map<number, BoundedMap<string, TraceRow>>()
-  readonly #cursorsBySeat = new BoundedMap<string, Map<number, string>>(SEATS_MAX)
+  readonly #cursorsBySeat = new BoundedMap<string, SeatCursors>(SEATS_MAX)
   #sweepMs = Number.NEGATIVE_INFINITY
 
   /** The council copies traces together with claims, so both count their versions together. */
@@ -108,6 +113,9 @@ export class Traces {
       if (rows.size === 0) this.#buckets.delete(bucket)
     }
     if (hasForgotten) this.keep(FORGOTTEN_BUCKET, FORGOTTEN)
+    // A seat that has ended would keep its cursors for good.
+    for (const [seat, { heardMs }] of this.#cursorsBySeat)
+      if (nowMs - heardMs > TRACE_KEPT_MS) this.#cursorsBySeat.delete(seat)
   }
 
   /** Whether this node or a seat has ever forgotten a trace. */
@@ -134,7 +142,7 @@ export class Traces {
 
   /** How far this node has read the buckets of these keys at a seat. */
   cursorsFor(seat: string, keys: () => readonly string[]): Cursors | undefined {
-    const cursors = this.#cursorsBySeat.get(seat)
+    const cursors = this.#cursorsBySeat.get(seat)?.byBucket
     if (cursors === undefined) return undefined
     const buckets = bucketsOf(keys())
     return Object.fromEntries(buckets.map((bucket) => [bucket, cursors.get(bucket)]))
@@ -157,8 +165,9 @@ export class Traces {
   hear(seat: string, news: readonly TraceNews[] = NONE): void {
     for (const { bucket, cursor, traces, agesMs } of news) {
       for (const [at, trace] of traces.entries()) this.keep(bucket, trace, agesMs[at])
-      const cursors = this.#cursorsBySeat.get(seat) ?? new Map<number, string>()
-      this.#cursorsBySeat.set(seat, cursors.set(bucket, cursor))
+      const byBucket = this.#cursorsBySeat.get(seat)?.byBucket ?? new Map<number, string>()
+      byBucket.set(bucket, cursor)
+      this.#cursorsBySeat.set(seat, { byBucket, heardMs: this.#clock.now() })
     }
   }
 }
