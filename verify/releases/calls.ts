@@ -56,7 +56,12 @@ export class Application {
     const map = node.state.map('orders')
     const hits = this.#library.expressStore(node, 'api')
     return {
-      write: (key) => map.set(key, key, { acks: 'majority' }).then(() => map.get(key) === key),
+      async write(key) {
+        const { acked, needed } = await map.set(key, key, { acks: 'majority' })
+        // In 0.10.0, a write that has missed its majority resolves with these counts.
+        if (acked < needed) throw Object.assign(new Error(key), { code: 'HEARSAY_TIMEOUT' })
+        return map.get(key) === key
+      },
       async 'refunded hit'(key) {
         await hits.increment(key)
         await hits.increment(key)
