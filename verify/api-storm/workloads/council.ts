@@ -63,7 +63,7 @@ export function unaccountedIn(world: World, fromMs: number, toMs: number): reado
 }
 
 /** An outage can hide a leave. The port then refuses a connection, but with `tcpOnly` that proves nothing. */
-function endsInSilence(world: World, run: Run): boolean {
+export function endsInSilence(world: World, run: Run): boolean {
   if (run.isKilled) return !hasEvidence(world, run)
   return world.plan.network === 'tcp-only' && !world.isHealthy(run.stopMs, run.endMs)
 }

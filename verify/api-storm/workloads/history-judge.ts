@@ -8,7 +8,7 @@ import type { JobHistory, JobRun } from 'hearsay/once'
 import { isShort } from '../outages.ts'
 import { type Call, NEVER, type Run, votes, type World } from '../world.ts'
 import { mayLoseRow, RECORD_MS } from './conditions.ts'
-import { hasCouncil } from './council.ts'
+import { endsInSilence, hasCouncil } from './council.ts'
 import { ghostsIn } from './detection.ts'
 
 type Result = JobRun['result']
@@ -186,7 +186,7 @@ class Answer {
       (one) => one.name === run.name && one.startMs >= run.exitMs && one.startMs <= settledMs,
     )
     // Without the council, a member cannot tell lost hosts from a partition, behind which the run may have ended.
-    if (!hasCouncil(world, run.exitMs, settledMs)) return false
+    if (endsInSilence(world, run) && !hasCouncil(world, run.exitMs, settledMs)) return false
     if (this.#read.failed.includes(run.name) && !hasSuccessor) return true
     const freeMs = run.exitMs + LEASE_MS + 2 * this.#reportMs
     const isAwaited = this.#job.ticks.some(
