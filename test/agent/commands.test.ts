@@ -263,7 +263,7 @@ test('monitor prints JSON lines in a pipe and text on a terminal', async () => {
       .map((line) => JSON.parse(line).kind),
   ).toEqual(['user', 'user'])
   expect(watched.out).toMatch(
-    /^\d\d:\d\d:05\.678 {2}user {5}deploy {2}v42 {2}\(\d+-deploy, from bob\)\n$/,
+    /^\d\d:\d\d:05\.678 {2}user {5}deploy {2}v42 {2}\(\d+-deploy, via bob\)\n$/,
   )
 })
 

@@ -62,7 +62,6 @@ const REFUSALS: ReadonlySet<string> = new Set(['silent', 'key', 'label'])
 
 const HINTS = new Map([
   ['syntax', 'for example: hearsay join 10.0.0.4'],
-  ['name', 'check the spelling of the name, and that this host can resolve it'],
   [
     'silent',
     'compare --label and the key on both sides; the log of the other member says which one differs',

@@ -48,7 +48,7 @@ function shadeFor(word: string): Shade {
 
 function detailOf(item: StreamItem, hasPayload: boolean): string {
   if (v.is(user, item)) {
-    const from = item.from === '' ? 'sent here' : `from ${visible(item.from)}`
+    const from = item.from === '' ? 'sent here' : `via ${visible(item.from)}`
     const text = hasPayload ? `${visible(item.text ?? '(too large to show)')}  ` : ''
     return `${visible(item.name)}  ${text}(${visible(item.id)}, ${from})`
   }
