@@ -2,7 +2,6 @@
 
 import { Random } from 'hearsay/core'
 import { pick } from '../api-storm/plan.ts'
-import { CALL_EVERY_MS } from './calls.ts'
 import type { Figures } from './figures.ts'
 import type { Library } from './library.ts'
 import { nameOf, Service } from './service.ts'
@@ -86,8 +85,7 @@ export async function playScenario(
   })
   await cluster.run(SETTLE_MS)
   const service = new Service(cluster, library, network === 'zones')
-  // The releases take different times to start. A busy loop must have the same phase to the calls on both.
-  await cluster.run(SETTLE_MS + CALL_EVERY_MS - (cluster.nowMs % CALL_EVERY_MS))
+  await cluster.run(SETTLE_MS)
   await cluster.complete(Promise.resolve(EVENTS[event](service, gapMs)), { withinMs: 300_000 })
   await cluster.run(AFTERMATH_MS)
   const figures = await service.finish()

@@ -22,6 +22,9 @@ test('after 36 deployments, each view counts once, and the store has room', asyn
     for (const [at, old] of cluster.nodes.entries()) {
       await cluster.complete(cluster.start(nameOf(release, at)).ready())
       await cluster.complete(old.leave())
+      // The cluster keeps the last node of each name, and 72 stores would fill the heap.
+      cluster.start(old.name)
+      cluster.kill(old.name)
     }
     for (let seconds = 0; seconds < 60; seconds++) {
       await cluster.run(1000)
