@@ -2,6 +2,7 @@
 
 import { Random } from 'hearsay/core'
 import { pick } from '../api-storm/plan.ts'
+import { CALL_EVERY_MS } from './calls.ts'
 import type { Figures } from './figures.ts'
 import type { Library } from './library.ts'
 import { nameOf, Service } from './service.ts'
@@ -53,7 +54,11 @@ const EVENTS = {
   'lost machine': (service) => service.end(service.anyName(), 'crash'),
   block: (service, gapMs) => service.freeze(service.anyName(), gapMs),
   'long pause': (service) => service.freeze(service.anyName(), 20_000),
-  'busy process': (service) => service.cluster.busy(service.anyName(), 200),
+  async 'busy process'(service) {
+    // The releases take different times to start, and the phase of the turns decides how long each call waits.
+    await service.sleep(CALL_EVERY_MS - (service.cluster.nowMs % CALL_EVERY_MS))
+    service.cluster.busy(service.anyName(), 200)
+  },
   'short partition': (service) => service.cluster.partition([service.anyName()], { healMs: 3000 }),
   'reset connections': (service) => service.cluster.disconnect(service.anyName()),
 } satisfies Record<string, Event>
