@@ -152,6 +152,12 @@ test('join exits with 0 if it reached all addresses, 4 for some, 1 for none, 7 f
   expect((await agent.ask('join 10.0.9.9')).exit).toBe(7)
 })
 
+test('join adds no hint to the failure of a name, which has its own next step', async () => {
+  await using agent = await startAmongOthers()
+  const { exit, err } = await agent.ask('join nowhere.invalid')
+  expect([exit, err.trim().split('\n')]).toEqual([1, [expect.stringContaining('nowhere.invalid')]])
+})
+
 test('leave stops the agent, also when it is given by name', async () => {
   await using agent = await startAmongOthers()
   expect((await agent.ask('leave --dry-run')).exit).toBe(0)

@@ -78,7 +78,9 @@ const HINTS = new Map([
   ['version', 'no protocol version is supported by both; compare hearsay version on both sides'],
 ])
 
-function hintFor({ failures }: JoinedJson): string {
+function hintFor({ failures }: JoinedJson): string | undefined {
+  // Their details name the next step.
+  if (failures.every((one) => one.reason === 'name')) return undefined
   const known = failures.find((one) => HINTS.has(one.reason))
   return HINTS.get(known?.reason ?? '') ?? 'hearsay doctor looks for the cause'
 }
