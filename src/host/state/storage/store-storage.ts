@@ -43,7 +43,7 @@ const FIRST_REVIEW_MS = 10_000
 const REVIEW_MS = 3_600_000
 const CLOSE_MS = 5000
 const LATE =
-  'state.store has needed over a second, and calls wait no longer for it; check the database, its pool, and the member that writes to it'
+  'state.store has needed over a second, and calls wait no longer for it; check the database, its pool, and the path to the member that writes to it'
 
 export interface StoreStorageParts
   extends StorageParts,
