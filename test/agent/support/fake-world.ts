@@ -308,7 +308,7 @@ async function joinFake(world: FakeWorld, seeds: readonly string[]) {
     .map((seed) => ({
       seed,
       address: seed,
-      reason: seed.startsWith('10.') ? 'silent' : 'refused',
+      reason: seed.endsWith('.invalid') ? 'name' : seed.startsWith('10.') ? 'silent' : 'refused',
       detail: 'no',
     }))
   return { reached, failures }
