@@ -5,6 +5,7 @@
 //   when the wait ends, the member            use            stretched by
 //   counts an answer as late, or asks again   answerWaitMs   the patience
 //   checks, pings or dials a silent member    silenceMs      the patience, and at least the grace
+//   gives up a vote or a step of the council  silenceMs      the same
 //   abandons a dial that has not connected    connectMs      the patience, and at least a third of the grace
 //   repeats a repair that has failed          pauseMs        at least the grace
 //   asks again for a missing event            askAgainMs     at least a third of the grace

@@ -2,7 +2,7 @@
 // It remembers how far it has copied from and to each process, so a further change of the term moves only the rest.
 
 import { BoundedMap } from '../../../core/base/bounded-map.ts'
-import { answerWaitMs } from '../../../core/base/waits.ts'
+import { silenceMs } from '../../../core/base/waits.ts'
 import { isUnsupported } from '../../network/links/errors.ts'
 import type { TableHost } from '../hand-over/table.ts'
 import type { Acceptor } from './acceptor.ts'
@@ -67,7 +67,7 @@ export class Envoy {
 
   get answerMs(): number {
     const doublings = Math.min(this.failures, DOUBLINGS_MAX)
-    return answerWaitMs(this.#parts.host.paths, ANSWER_MS * 2 ** doublings)
+    return silenceMs(this.#parts.host.paths, ANSWER_MS * 2 ** doublings)
   }
 
   /** Undefined without an answer. */
@@ -99,9 +99,12 @@ export class Envoy {
     return gather(names, (name) => this.ask(name, { op: 'poll', doubts }))
   }
 
-  /** The same, but a first try leaves late members out. A paused seat then delays no change of the others. */
+  /**
+   * The same, but a first try leaves late members out. A paused seat then delays no change of the others. To a node that
+   * is behind, all seem late.
+   */
   pollQuickly(names: Iterable<string>, doubts = false): Promise<Answers> {
-    if (this.failures > 0) return this.poll(names, doubts)
+    if (this.failures > 0 || this.#parts.host.paths.graceMs > 0) return this.poll(names, doubts)
     const ask = (name: string) =>
       new Promise<Answer | undefined>((resolve) => {
         const cancel = this.#parts.host.paths.whenLate(name, () => resolve(undefined))

@@ -4,7 +4,7 @@
 // A batch leaves in a microtask, so that a release is written before its caller can block the process. Rate
 // limits (counts/batches.ts) wait for the end of the event loop iteration, and need no order.
 
-import { answerWaitMs } from '../../../../core/base/waits.ts'
+import { silenceMs } from '../../../../core/base/waits.ts'
 import type { Millis } from '../../../../core/index.ts'
 import type { Message } from '../../../api/messages-api.ts'
 import { inMicrotask } from '../../../base/async/waiting.ts'
@@ -96,7 +96,7 @@ export class VoterClient {
       // A link may be in the middle of ending its session.
       reject: () => inMicrotask(() => count(member, batch, undefined)),
     })
-    beginRequest(member, VOTE_REQUEST, payload, answerWaitMs(paths, askMs), settle)
+    beginRequest(member, VOTE_REQUEST, payload, silenceMs(paths, askMs), settle)
   }
 
   #read(member: string, text: string): Reply | undefined {
