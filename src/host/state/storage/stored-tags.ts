@@ -148,7 +148,7 @@ function readTag(written: unknown): StoredTag {
   const { tag, version, expire } = fieldsOf(written)
   return {
     tag: textOf(tag, TAG_LENGTH_MAX),
-    version: numberOf(version),
+    version: Math.floor(numberOf(version)),
     expire: expire === undefined ? undefined : numberOf(expire),
   }
 }

@@ -14,3 +14,11 @@ test('a tag that is no text is refused, and later writes are still stored', asyn
   cluster.kill('n1')
   expect((await cluster.add('n2')).state.map('flags').get('sale')).toBe(true)
 })
+
+test('a version is stored as a whole number, since each server sums the versions exactly', async () => {
+  const options = { logger: false, state: { store: virtualStore() } } as const
+  await using cluster = await simCluster({ nodes: 1, options })
+  const stored = storedTagsOf(cluster.node('n1'))
+  stored.keep({ tag: 'posts', version: 7.5, expire: undefined }, 'a')
+  expect(stored.list({ build: 'a', afterVersion: 0 })).toMatchObject([{ version: 7 }])
+})
