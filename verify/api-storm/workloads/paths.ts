@@ -30,6 +30,8 @@ const GAP_MS = 32_000
 const PACKET_BYTES = 800
 /** A message waits so long for the earlier writes of its sender. */
 const WRITES_MS = 10_000
+/** An event may wait so long in its node, and then also names the writes of that time. */
+const QUEUED_MS = 20
 
 /** One end of a broken path, which makes calls. */
 interface End {
@@ -126,7 +128,10 @@ class Rounds {
     const arrivalOf = (call: Call<unknown>) => () => this.#arrivals.timeOf(call, far)
     const dueMs = limitMs + heldMs(end)
     const event = world.call(run, 'broadcast', (id) => node.broadcast('around', textOf(id, 20)))
-    this.#expect(end, 'event goes around a broken path', event, dueMs, arrivalOf(event))
+    world.cluster.after(QUEUED_MS, () => {
+      const eventMs = limitMs + heldMs(end)
+      this.#expect(end, 'event goes around a broken path', event, eventMs, arrivalOf(event))
+    })
     const message = world.call(run, 'publish around', (id) =>
       node.topic('around', { receipts: false }).publish(textOf(id, 20)),
     )
