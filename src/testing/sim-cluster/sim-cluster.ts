@@ -320,7 +320,7 @@ export class SimCluster {
   /**
    * Lets virtual time pass.
    * @example
-   * await cluster.run(60_000) // takes a few milliseconds
+   * await cluster.run(60_000) // takes about 0.1 s
    */
   async run(ms: Millis): Promise<void> {
     await this.#time.run(ms)
