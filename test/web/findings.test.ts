@@ -1,6 +1,7 @@
 // The findings of `doctor` on the pages of the dashboard, with real nodes whose application has faults.
 
 import { expect, test, vi } from 'vitest'
+import { SharedCounts } from '../../src/adapters/limits/shared-counts.ts'
 import { faultTable } from '../../src/host/reports/faults/fault-table.ts'
 import { createNode } from '../../src/index.ts'
 import { inFolder } from '../agent/support/terminal.ts'
@@ -82,10 +83,11 @@ test('the first page has a link for every fault, and no page lists the requests 
 }) =>
   inFolder(async (folder) => {
     await using ann = await createNode({ name: 'ann', ...OPTIONS })
-    for (const name of ['price', 'hearsay limits']) {
-      ann.onRequest(name, () => '')
-      await ann.request('ann', name)
-    }
+    ann.onRequest('price', () => '')
+    SharedCounts.of(ann)
+    await ann.request('ann', 'price')
+    const change = { key: 'client', how: 'add', hits: 1, windowMs: 60_000 }
+    await ann.request('ann', 'hearsay limits', JSON.stringify(change))
     vi.stubEnv('XDG_STATE_HOME', folder)
     const served = await serveAgent(ann)
     vi.unstubAllEnvs()

@@ -98,7 +98,7 @@ describe('during an outage', () => {
 test('the finding `unreadable` leads to the key and the reason', async () => {
   const { ann, bob, page, open } = await startScene(browser)
   await ann.state.map('prices', { codec: codecs.text() }).set('tea', 'cheap', { acks: 'all' })
-  expect(bob.state.map('prices').get('tea')).toBeUndefined()
+  expect(() => bob.state.map('prices').get('tea')).toThrow('cannot read "tea"')
   await open('#now')
   await page.locator('.findings').getByRole('link').click()
   await headline(page, 'The members report 1 finding about shared values.')
@@ -116,7 +116,7 @@ test('the next steps of findings have code in place of backticks', async () => {
   })
   await page.route('**/v1/checks', (route) => route.fulfill({ json: { findings } }))
   await open('#doctor')
-  await page.locator('.findings p code').getByText('hearsay jobs').waitFor()
+  await page.locator('.findings p code').getByText('hearsay jobs').first().waitFor()
   expect((await textOf(page))?.replaceAll('a `name`', '')).not.toContain('`')
   expect(await page.getByText('a `name`').count()).toBe(findings.length)
 })
