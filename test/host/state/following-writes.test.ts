@@ -3,6 +3,7 @@
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { EarlierHolders } from '../../../src/host/coordination/leases/caller/earlier-holders.ts'
 import { Traces } from '../../../src/host/coordination/leases/protocol/traces.ts'
+import { EarlierWrites } from '../../../src/host/messaging/messages/earlier-writes.ts'
 import type { Node } from '../../../src/index.ts'
 import { simCluster } from '../../../src/testing/index.ts'
 
@@ -268,6 +269,23 @@ describe('the next holder', () => {
     for (const key of keys) expect(await cluster.complete(n3.lock(key, () => priceAt(n3)))).toBe(1)
     expect(comparisons() - before).toBeGreaterThanOrEqual(10)
     expect(comparisons() - before).toBeLessThan(30)
+  })
+
+  test('catches up again if a member has returned that the last catch-up did not reach', async () => {
+    const { cluster, n1, n3, sleep } = await started(7)
+    await cluster.complete(raise(n1))
+    for (const key of ['tea', 'coffee']) n1.lock(key, () => sleep(600_000)).catch(() => {})
+    await cluster.run(100)
+    cluster.partition(['n2'])
+    cluster.kill('n1')
+    await cluster.run(30_000)
+    await cluster.complete(n3.lock('tea', () => {}))
+    cluster.heal()
+    await cluster.until(() => n3.members({ name: 'n2', status: 'alive' }).length === 1)
+    const catchUp = vi.spyOn(EarlierWrites.prototype, 'catchUp')
+    await cluster.complete(n3.lock('coffee', () => {}))
+    expect(catchUp).toHaveBeenCalledOnce()
+    catchUp.mockRestore()
   })
 
   test('does not wait until a lost holder is declared failed', async () => {

@@ -25,11 +25,18 @@ export interface EarlierHoldersParts extends OldWritesParts {
   readonly traces: Traces
 }
 
+interface CatchUp {
+  readonly beganMs: Millis
+  /** Those that lived at its start and, once it has ended, at its end. */
+  members: ReadonlySet<string>
+  readonly isDone: Promise<boolean>
+}
+
 export class EarlierHolders {
   readonly #parts: EarlierHoldersParts
   readonly #old: OldWrites
   /** The last catch-up with all members, unless it has failed. */
-  #last: { readonly beganMs: Millis; readonly isDone: Promise<boolean> } | undefined
+  #last: CatchUp | undefined
 
   constructor(parts: EarlierHoldersParts) {
     this.#parts = parts
@@ -88,15 +95,22 @@ export class EarlierHolders {
    */
   #catchUp(sinceMs: Millis): Promise<boolean> {
     const { host, writes } = this.#parts
-    if (this.#last !== undefined && this.#last.beganMs > sinceMs) return this.#last.isDone
-    const isDone: Promise<boolean> = writes
-      .catchUp(giveUpMs(host.paths, WAIT_MS))
-      .then((hasAll) => {
-        if (!hasAll && this.#last?.isDone === isDone) this.#last = undefined
+    const living = () => new Set([...host.roster.names, ...host.roster.leaves])
+    const last = this.#last
+    // A member that it has not reached may be the only one with the writes.
+    if (last !== undefined && last.beganMs > sinceMs && living().isSubsetOf(last.members))
+      return last.isDone
+    const next: CatchUp = {
+      beganMs: host.clock.now(),
+      members: living(),
+      isDone: writes.catchUp(giveUpMs(host.paths, WAIT_MS)).then((hasAll) => {
+        next.members = next.members.intersection(living())
+        if (!hasAll && this.#last === next) this.#last = undefined
         return hasAll
-      })
-    this.#last = { beganMs: host.clock.now(), isDone }
-    return isDone
+      }),
+    }
+    this.#last = next
+    return next.isDone
   }
 
   async #awaitMarks(marks: readonly WriteMark[], sinceMs: Millis): Promise<boolean> {
