@@ -10,7 +10,7 @@ import { accessSync, constants, readdirSync, readFileSync, statSync } from 'node
 import { rename, rm } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { type DiskJob, type Durability, HearsayError } from '../core/index.ts'
-import { messageOf } from '../host/base/thrown.ts'
+import { codeOf, messageOf } from '../host/base/thrown.ts'
 import type { Logger } from '../host/index.ts'
 import type { Disk, OpenedDisk } from '../host/state/storage/disk.ts'
 import type { Unstored } from '../host/state/storage/no-storage.ts'
@@ -68,9 +68,14 @@ export async function openDefaultFolder(
     }
   } catch (error) {
     if (error instanceof HearsayError) throw error
-    return { unstored: { reason: `${group} cannot be used: ${messageOf(error)}` } }
+    const cause = codeOf(error) === 'ERR_ACCESS_DENIED' ? allowText() : messageOf(error)
+    return { unstored: { reason: `${group} cannot be used: ${cause}` } }
   }
 }
+
+/** Node.js grants nothing inside a folder that is missing at its start. */
+const allowText = () =>
+  `node --permission hides it (create ${dataFolder()}, and name it in --allow-fs-read and --allow-fs-write)`
 
 /** Throws if the folder cannot be made. Returns whether it would end with the container. */
 function checkPlace(group: string): boolean {

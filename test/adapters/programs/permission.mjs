@@ -18,7 +18,8 @@ const b = await createNode({ name: 'b', ...common, join: a.address })
 await b.ready({ atLeast: 2 })
 const write = a.state.map('flags').set('sale', true, { acks: 'all' })
 // The default folder is out of reach.
-await (dataDir ? write : assert.rejects(write, { reason: 'no-storage' }))
+const refusal = { reason: 'no-storage', message: /create .*data, and name it in --allow-fs-read/ }
+await (dataDir ? write : assert.rejects(write, refusal))
 await b.lock('report', () => {})
 await runOnce(a, 'report', () => {})()
 await expressStore(a, 'api').increment('client')
