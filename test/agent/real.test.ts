@@ -39,7 +39,13 @@ test('two agents join, exchange an event, agree on the members, and leave', asyn
     expect((await bob.ask('event deploy v42 --wait -q')).exit).toBe(0)
     expect((await ann.ask('views')).exit).toBe(0)
     expect((await ann.ask('why bob')).out).toMatch(/^bob is ALIVE since/)
-    expect((await ann.ask('join 127.0.0.1:1')).exit).toBe(1)
+    const missed = await ann.ask('join 127.0.0.1:1 127.0.0.1:2 -o json')
+    expect(missed.exit).toBe(1)
+    expect(JSON.parse(missed.out).failures).toEqual(
+      ['127.0.0.1:1', '127.0.0.1:2'].map((seed) =>
+        expect.objectContaining({ seed, address: seed, reason: 'refused' }),
+      ),
+    )
     expect((await ann.ask('remove bob --yes')).exit).toBe(1)
     expect(JSON.parse((await ann.ask('doctor --json')).out).agent).toBe('ann')
 

@@ -1,5 +1,6 @@
 // `hearsay join ADDR…`: joins members, and names the reason for each address that failed.
 
+import { inRanges } from '../../host/members/join-failures.ts'
 import type { CommandContext, RunCommand } from '../command.ts'
 import { CommandError, type Exit, exits, WAIT_MS_MAX } from '../contract.ts'
 import type { JoinedJson } from '../http/shapes.ts'
@@ -38,7 +39,7 @@ function report(result: JoinedJson, { print }: CommandContext): Exit {
     },
   })
   const serious = result.failures.filter((one) => one.reason !== 'self')
-  const lines = serious.map(failureLine)
+  const lines = inRanges(serious).map(failureLine)
   if (result.reached.length > 0) {
     for (const line of lines) print.talk(`${print.paintTalk('yellow', 'warning:')} ${line}`)
     return serious.length === 0 ? exits.done : exits.partly
@@ -53,9 +54,8 @@ function report(result: JoinedJson, { print }: CommandContext): Exit {
 
 function failureLine({ seed, address, detail }: JoinedJson['failures'][number]): string {
   const where = address === '' ? seed : address
-  const from = seed !== '' && address !== '' && !address.startsWith(seed) ? ` (${seed})` : ''
-  const text = where === '' ? detail : `${where}${from}: ${detail}`
-  return visible(text, 500)
+  const from = address !== '' && !address.startsWith(seed) ? ` (${seed})` : ''
+  return visible(`${where}${from}: ${detail}`, 500)
 }
 
 const REFUSALS: ReadonlySet<string> = new Set(['silent', 'key', 'label'])

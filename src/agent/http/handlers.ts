@@ -5,6 +5,7 @@ import type { MemberFilter, MemberStatus } from '../../host/api/event-api.ts'
 import { trimList } from '../../host/base/lists.ts'
 import { AS_INTERNAL } from '../../host/base/reserved-names.ts'
 import { TRACE_EVENT } from '../../host/base/trace-event.ts'
+import { JoinError } from '../../host/members/join-failures.ts'
 import { statuses } from '../choices.ts'
 import { apiVersion } from '../contract.ts'
 import { detectionOf } from '../detection.ts'
@@ -207,12 +208,8 @@ function filterOf(query: QueryOf<'members'>): MemberFilter {
 
 /** Answers a join that reached no member with the reasons, not with an error of the API. */
 function joinFailed(error: unknown): JoinedJson {
-  if (!(error instanceof HearsayError) || error.code !== 'HEARSAY_JOIN_FAILED') throw error
-  const reason = error.reason ?? 'failed'
-  const details = error.problems.length > 0 ? error.problems : [error.message]
-  // Each problem text already contains its address.
-  const failures = details.map((detail) => ({ seed: '', address: '', reason, detail }))
-  return { apiVersion, kind: 'Joined', reached: [], failures }
+  if (!(error instanceof JoinError)) throw error
+  return { apiVersion, kind: 'Joined', reached: [], failures: [...error.failures] }
 }
 
 function noSuchMember(name: string): HearsayError {

@@ -1,12 +1,13 @@
 // Runs one `join` of the application: resolves names, lets the core dial the addresses, and reports
 // the result for each. Rejects only if no address was reached, with the reasons.
 
-import { HearsayError, type JoinFailure, type JoinTarget } from '../../core/index.ts'
+import type { JoinFailure, JoinTarget } from '../../core/index.ts'
 import type { JoinResult } from '../api/node-api.ts'
 import type { Waiting } from '../api/waiting-api.ts'
 import type { Commands, OutcomeOf } from '../base/async/commands.ts'
 import { remaining, wait } from '../base/async/waiting.ts'
 import type { Clock } from '../base/clock.ts'
+import { type Failure, inRanges, JoinError } from './join-failures.ts'
 import type { Resolved, ResolveSeeds, UnresolvedSeed } from './resolver.ts'
 
 export interface JoinParts {
@@ -15,8 +16,6 @@ export interface JoinParts {
   readonly resolve: ResolveSeeds
   readonly portAdvice?: string | undefined
 }
-
-type Failure = JoinResult['failures'][number]
 
 /** Rejects with `HEARSAY_JOIN_FAILED` and the most informative reason if no address was reached. */
 export async function joinOnce(
@@ -112,13 +111,13 @@ export function withAdvice(text: string, advice: string | undefined): string {
   return advice === undefined ? text : `${text}. ${advice}`
 }
 
-function joinFailed(failures: readonly Failure[], portAdvice: string | undefined): HearsayError {
+function joinFailed(failures: readonly Failure[], portAdvice: string | undefined): JoinError {
   const telling = TELLING.find((reason) => failures.some((one) => one.reason === reason))
   const reason = telling ?? failures.find((one) => one.reason !== 'self')?.reason ?? 'self'
   const problems = grouped(failures)
   const text = problems.length === 0 ? 'no seed was given' : problems.join('; ')
   const message = withAdvice(`could not join any member: ${text}`, portAdvice)
-  return new HearsayError('HEARSAY_JOIN_FAILED', message, { reason, problems })
+  return new JoinError(message, { reason, problems }, failures)
 }
 
 /** The problems of a round over the seeds, one line for each kind of failure. */
@@ -129,18 +128,6 @@ export function failureLines(round: {
   return grouped([...round.unresolved.map(unresolved), ...round.failures.map(undialled)])
 }
 
-/** Ports of one range with the same failure become one line. */
 function grouped(failures: readonly Failure[]): readonly string[] {
-  const linesByReason = new Map<string, Failure[]>()
-  for (const failure of failures) {
-    const key = `${failure.seed} ${failure.detail}`
-    const line = linesByReason.get(key)
-    if (line === undefined) linesByReason.set(key, [failure])
-    else line.push(failure)
-  }
-  return [...linesByReason.values()].map((line) => {
-    const [first, last] = [line[0], line.at(-1)]
-    const span = first === last ? '' : ` to ${last?.address}`
-    return `${first?.address || first?.seed}${span}: ${first?.detail}`
-  })
+  return inRanges(failures).map(({ seed, address, detail }) => `${address || seed}: ${detail}`)
 }
