@@ -320,7 +320,7 @@ function makeLeases(host: TableHost, parts: CoordinationParts): Leases {
   const unreported = new UnreportedRuns({ host, claims, traces })
   const records = new ClaimRecords({ host, claims, runs, traces, unreported })
   const onColdStart = () => parts.rows.resumeAfterFullStop()
-  const onMerge = () => parts.allowsSplit && announceMerge(parts.commands)
+  const onMerge = () => announceMerge(parts.commands)
   const council = new Council({ ...parts, onColdStart, onMerge, host, attendance, records, tokens })
   const onRestored = () => council.shareRestored()
   storeClaims({ clock: host.clock, rows: parts.rows, claims, tokens, onRestored })

@@ -247,6 +247,28 @@ test.each([
   },
 )
 
+test.each([
+  ['n1', 'n2'],
+  ['n2', 'n1'],
+])('after a firewall has split the council, the owner %s gets a new token', async (near, far) => {
+  await using cluster = await documents({ nodes: 3 })
+  const editAt = (name: string) =>
+    cluster.complete(cluster.edit(cluster.node(name), { key: 'doc' }))
+  for (const [name, stop] of cluster.stops) if (name !== far && name !== near) stop()
+  cluster.reject(['n1'], ['n2', 'n3'])
+  await cluster.run(45_000)
+  await editAt(near)
+  await editAt(far)
+  cluster.stops.get(far)?.()
+  await cluster.run(1000)
+  cluster.heal()
+  await cluster.run(90_000)
+  await editAt(near)
+  const [, elsewhere, after] = cluster.runs.map(({ ownership }) => ownership)
+  expect(cluster.runs.map(({ by }) => by)).toEqual([near, far, near])
+  expect(after?.token).toBeGreaterThan(elsewhere?.token ?? Number.NaN)
+})
+
 test('a third member relays the requests of a caller that cannot reach the owner', async () => {
   await using cluster = await documents({ nodes: 5 })
   const [key, caller] = [cluster.keyOf('n2', 'n1'), cluster.node('n1')]
