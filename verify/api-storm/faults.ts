@@ -83,6 +83,7 @@ export class Faults {
       clock: ({ victim, random }) => {
         const skewMs = pick(random, SKEWS_MS)
         if (Math.abs(skewMs) > TOLERATED_SKEW_MS) victim.skewedMs ??= world.nowMs
+        if (skewMs > victim.clockOffsetMs) victim.jumpsMs.push(world.nowMs)
         victim.clockOffsetMs = skewMs
         cluster.skewClock(victim.name, skewMs)
       },
@@ -228,7 +229,7 @@ export class Faults {
     await run.node.closed
     const isDatabaseLate = world.database?.troubles.some(({ toMs }) => toMs > call.atMs)
     const limitMs = LEAVE_MS + (isDatabaseLate ? LAST_WRITE_MS : 0) + 3 * run.turnMs
-    world.checkTime('leave ends in time', call, world.nowMs, limitMs)
+    if (!run.isKilled) world.checkTime('leave ends in time', call, world.nowMs, limitMs)
     if (lingerMs > 0) await world.sleep(run, lingerMs)
     if (run.exitMs < NEVER) return
     run.exitMs = world.nowMs

@@ -60,6 +60,8 @@ export interface Run {
   pausedUntilMs: number
   /** How far its wall clock is ahead. */
   clockOffsetMs: number
+  /** When its clock has jumped ahead. That looks like a suspended machine, and ends its leases. */
+  readonly jumpsMs: number[]
   /** When its clock was set so wrong that writes may wait. */
   skewedMs?: number
   /** When it last wrote a value that fits no packet. */
@@ -196,6 +198,7 @@ export class World {
       turnMs: turnMsOf(this.plan, name),
       isKilled: false,
       clockOffsetMs: 0,
+      jumpsMs: [],
       exitMs: NEVER,
       ...times,
     }

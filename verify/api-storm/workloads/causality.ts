@@ -5,6 +5,7 @@ import type { Node } from 'hearsay'
 import type { Random } from 'hearsay/core'
 import { pick } from '../plan.ts'
 import { areWorkers, type Call, type MakeWorkload, NEVER, type Run, type World } from '../world.ts'
+import { maySplit } from './council.ts'
 
 /** A message waits this long for writes, and its warning is repeated each minute. */
 const STALE_MS = 10_000
@@ -130,7 +131,9 @@ function sections(world: World): Part {
     },
     check() {
       if (world.plan.splitBrain !== undefined) return
-      for (const read of reads) checkRead(world, 'next holder sees the write', read)
+      for (const read of reads)
+        if (!maySplit(world, undefined, read.write.atMs, read.atMs))
+          checkRead(world, 'next holder sees the write', read)
     },
   }
 }
@@ -148,6 +151,7 @@ function updates(world: World): Part {
       const kept = new Set(lists(reader).get('ids'))
       for (const call of calls) {
         if ((call.value?.acked ?? 0) < 2 || mayBeLost(world, call, world.nowMs)) continue
+        if (maySplit(world, undefined, call.atMs, world.nowMs)) continue
         if (world.runs.some((run) => hasWarned(world, run, call.atMs, world.nowMs))) continue
         world.checkThat('update is kept', 'delivery', call, kept.has(call.id), 'is lost')
       }

@@ -121,7 +121,7 @@ export function mustBeOutgrown(world: World, quorum: Quorum, { fromMs }: Hold): 
 }
 
 /** Whether two councils may have granted keys. That needs a split which the members have shown, and a further cause. */
-function maySplit(world: World, quorum: Quorum, fromMs: number, toMs: number): boolean {
+export function maySplit(world: World, quorum: Quorum, fromMs: number, toMs: number): boolean {
   const { plan, splits } = world
   const sinceMs = fromMs - ROUND_MS - MERGE_MS - world.slackMs
   return splits.allWithin(sinceMs, toMs).some((split) => {

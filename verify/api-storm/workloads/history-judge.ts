@@ -6,7 +6,7 @@
 
 import type { JobHistory, JobRun } from 'hearsay/once'
 import { isShort } from '../outages.ts'
-import { type Call, NEVER, type Run, votes, type World } from '../world.ts'
+import { type Call, causeOf, NEVER, type Run, votes, type World } from '../world.ts'
 import { mayLoseRow, RECORD_MS } from './conditions.ts'
 import { endsInSilence, hasCouncil } from './council.ts'
 import { ghostsIn } from './detection.ts'
@@ -64,7 +64,13 @@ type Field = keyof typeof RESULTS_BY_FIELD
 export function judgeRead(world: World, job: Truth, read: Read): void {
   const { run, atMs, settledMs, error } = read.call
   if (settledMs === NEVER || run.stopMs <= settledMs) return
-  if (world.isHealthy(atMs, settledMs) && ghostsIn(world, atMs, settledMs).length === 0)
+  // Members that have lost most seats in silence cannot tell that from a partition.
+  const mayBeCutOff = causeOf(error) === 'silent' && !hasCouncil(world, atMs, settledMs)
+  if (
+    !mayBeCutOff &&
+    world.isHealthy(atMs, settledMs) &&
+    ghostsIn(world, atMs, settledMs).length === 0
+  )
     world.checkThat('history is read', 'delivery', read.call, !error, `rejects with ${error}`)
   if (error !== undefined) return
   const answer = new Answer(world, job, read)
@@ -153,7 +159,12 @@ class Answer {
     const isMute = run.stopMs < endMs && this.#maySeemSilent(real.startMs, run.stopMs)
     if (ended.length > 0 && !isMute && this.#mustKnow(run, endMs))
       return this.#mayBeReplaced(real) ? [...ended, 'lost'] : ended
-    const mayBeLost = run.exitMs <= settledMs || this.#maySeemSilent(real.startMs, endMs)
+    // A member can get the key before the report of the interruption, which then corrects the loss.
+    const mayBeLost =
+      run.exitMs <= settledMs ||
+      ended[0] === 'interrupted' ||
+      hasJumped(run, real.startMs, Math.min(endMs, settledMs)) ||
+      this.#maySeemSilent(real.startMs, endMs)
     return [
       ...ended,
       ...(mayBeLost ? (['lost'] as const) : []),
@@ -226,9 +237,8 @@ class Answer {
       this.#job.takeOver
         ? run.stopMs <= settledMs && run.exitMs >= sinceMs
         : ticks.some((tick) => tick.run === run && run.stopMs <= tick.atMs + this.#reportMs)
-    // A clock that jumps ahead looks like a suspended machine, and ends the lease.
-    const meetsJump = ({ run: { name, skewedMs = NEVER, clockOffsetMs }, atMs }: Tick) =>
-      name === member && clockOffsetMs > 0 && skewedMs >= atMs && skewedMs <= atMs + this.#reportMs
+    const meetsJump = ({ run, atMs }: Tick) =>
+      run.name === member && hasJumped(run, atMs, atMs + this.#reportMs)
     if (idle.some(mayHaveWon) || ticks.some(meetsJump)) return true
     const hasBegun = idle.length < namesakes.length
     return !hasBegun && this.#maySeemSilent(sinceMs, this.#job.takeOver ? NEVER : sinceMs)
@@ -261,6 +271,10 @@ function mayLoseRecord(world: World, fromMs: number, toMs: number): boolean {
     })
   })
   return hasLostSide || mayLoseRow(world, fromMs, toMs)
+}
+
+function hasJumped({ jumpsMs }: Run, fromMs: number, toMs: number): boolean {
+  return jumpsMs.some((atMs) => atMs >= fromMs && atMs <= toMs)
 }
 
 function plannedStartOf({ ticks }: Truth, plannedMs: number): number {

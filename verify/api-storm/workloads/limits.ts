@@ -78,7 +78,8 @@ export const limits: MakeWorkload = (world, random) => {
       }
       if (world.recoveredMs === NEVER || hasReader) return
       hasReader = true
-      world.cluster.after(READ_AFTER_MS, () => void readAll(run))
+      // The storm waits for an open call, also after a short rest.
+      world.call(run, 'all counts', () => world.sleep(run, READ_AFTER_MS).then(() => readAll(run)))
     },
     check() {
       if (reads.length === 0) world.violations.push({ rule: 'errors', what: 'no count was read' })

@@ -188,5 +188,5 @@ function isLoneWorker({ runs }: World, run: Run): boolean {
 
 /** A worker keeps no counts, and an agent has them only in place of missing services. */
 function mayLackEntries(world: World, { atMs, run, settledMs }: Hit): boolean {
-  return run.role === 'worker' && !isCalm(world, atMs, settledMs)
+  return isLoneWorker(world, run) || (run.role === 'worker' && !isCalm(world, atMs, settledMs))
 }
