@@ -56,10 +56,10 @@ export function heldBy(holder: string): DelayCause {
 }
 
 export function noQuorumText({ reached, needed, why }: NoQuorum): string {
-  return (
-    why ??
-    `too few members answered (${reached} of ${needed}); start members that accept connections, or check the network`
-  )
+  if (why !== undefined) return why
+  return reached < needed
+    ? `too few members answered (${reached} of ${needed}); start members that accept connections, or check the network`
+    : 'enough members live, but too few of the voters answered; `hearsay doctor` names the cause'
 }
 
 export function delayOf(miss: Miss): DelayCause {
