@@ -45,6 +45,8 @@ export class Lease {
   onOver: ((loss: Error | undefined) => void) | undefined
   /** Set by a scheduled job that leaves its run to another member: `once` then releases the key, and returns. */
   isDeclined = false
+  /** Set while a job has not begun. It is not renewed then, since rivals take a renewal as its beginning. */
+  isPending = false
   readonly #parts: LeaseParts
   /** Rings for the next renewal, or for the end of the lease if that comes first. */
   readonly #renewal: Alarm
@@ -217,7 +219,7 @@ export class Lease {
 
   async renew(): Promise<void> {
     const { run, clock } = this.#parts
-    if (!this.#checkTime()) return
+    if (!this.#checkTime() || this.isPending) return
     const [startMs, leaseMs, wallOffsetMs] = [clock.now(), this.#neededMs, clock.wallOffset()]
     this.#renewAfter(startMs, RENEW_SHARE)
     const verdict = await run.renew(leaseMs)
