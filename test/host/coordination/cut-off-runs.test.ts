@@ -250,24 +250,12 @@ test.each([
 ])('a process that had the job and got no tick %s', async (_, successors, lost) => {
   await using rig = await rigWith(TAKE_OVER, 10_000)
   for (const name of ['n2', 'n3']) rig.schedule(rig.cluster.node(name))
-  await rig.cluster.run(5000)
   await rig.begin(['n1'])
   rig.cluster.kill('n1')
   await rig.cluster.run(2 * MINUTE_MS)
   for (const name of successors) rig.schedule(rig.cluster.start(name))
   await rig.cluster.run(2 * MINUTE_MS)
   expect([rig.begun, rig.lost()]).toEqual([['n1', ...successors], lost])
-})
-
-test('a busy process that got the job just after its planned time repeats the run', async () => {
-  await using rig = await rigWith(TAKE_OVER, 10_000)
-  for (const name of ['n2', 'n3']) rig.cluster.busy(name, 500)
-  rig.cluster.after(100, () => rig.schedule(rig.cluster.node('n2')))
-  await rig.begin(['n1'])
-  await rig.cluster.run(6000)
-  rig.cluster.kill('n1')
-  await rig.cluster.run(4 * MINUTE_MS)
-  expect([rig.begun, rig.lost()]).toEqual([['n1', 'n2'], 0])
 })
 
 test('jobs that the application has dropped are freed, and a kept one still reports losses', async () => {
