@@ -46,7 +46,7 @@ export class Lease {
   /** Set by a scheduled job that leaves its run to another member: `once` then releases the key, and returns. */
   isDeclined = false
   /** Set while a job has not begun. It is not renewed then, since rivals take a renewal as its beginning. */
-  isPending = false
+  #isPending: boolean
   readonly #parts: LeaseParts
   /** Rings for the next renewal, or for the end of the lease if that comes first. */
   readonly #renewal: Alarm
@@ -71,6 +71,7 @@ export class Lease {
     const { clock, leaseMs, run } = parts
     this.#parts = parts
     this.#leaseMs = leaseMs
+    this.#isPending = run.call.kind === 'once'
     this.#renewal = clock.alarm(() => void this.renew())
     this.#extend(run.bid.untilMs - leaseMs, leaseMs, clock.wallOffset())
   }
@@ -117,6 +118,11 @@ export class Lease {
   get loss(): Error | undefined {
     this.#checkTime()
     return this.#loss
+  }
+
+  reportBegin(): void {
+    this.#isPending = false
+    void this.renew()
   }
 
   /** Asks the job to stop. The key stays taken until it has. */
@@ -219,7 +225,7 @@ export class Lease {
 
   async renew(): Promise<void> {
     const { run, clock } = this.#parts
-    if (!this.#checkTime() || this.isPending) return
+    if (!this.#checkTime() || this.#isPending) return
     const [startMs, leaseMs, wallOffsetMs] = [clock.now(), this.#neededMs, clock.wallOffset()]
     this.#renewAfter(startMs, RENEW_SHARE)
     const verdict = await run.renew(leaseMs)

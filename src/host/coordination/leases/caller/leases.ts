@@ -380,7 +380,6 @@ export class Leases implements AttemptParts {
     this.stalls.note(call, outcome)
     if (outcome.kind !== 'won') return outcome
     const lease = this.#hold(outcome.run)
-    lease.isPending = call.kind === 'once'
     const arrival = this.#earlier.await(call.key)
     if (arrival !== undefined) {
       let settled: readonly Trace[] | undefined
@@ -400,8 +399,7 @@ export class Leases implements AttemptParts {
       if (!isJob) return lease
       // Rivals give up at this report. So the job begins in the same iteration, where no timer or signal can call
       // `leave()` in between, and the call's limits no longer apply. The report leaves before the job can block.
-      lease.isPending = false
-      void lease.renew()
+      lease.reportBegin()
       await this.client.written()
       return lease
     }
