@@ -1,4 +1,4 @@
-# The hearsay agent: `docker build -f deploy/Dockerfile -t hearsay:0.11.0 .` in the root of a clone.
+# The hearsay agent: `docker build -f deploy/Dockerfile -t hearsay:0.12.0 .` in the root of a clone.
 # It runs as any user on a read-only root, and writes only to /tmp and its data folder.
 
 FROM node:26-slim AS build

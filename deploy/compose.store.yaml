@@ -10,7 +10,7 @@ x-environment: &environment
   HEARSAY_DATA_DIR: /data/hearsay
 
 x-agent: &agent
-  image: hearsay:0.11.0
+  image: hearsay:0.12.0
   pull_policy: never # README.md says how to build it
   networks: { default: { aliases: [hearsay-store] } }
   restart: unless-stopped

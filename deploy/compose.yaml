@@ -4,7 +4,7 @@ name: hearsay
 services:
   agent:
     build: { context: .., dockerfile: deploy/Dockerfile }
-    image: hearsay:0.11.0
+    image: hearsay:0.12.0
     environment:
       HEARSAY_KEY: ${HEARSAY_KEY:?make one with openssl rand -base64 32}
       NODE_OPTIONS: --max-old-space-size=160 --max-semi-space-size=4

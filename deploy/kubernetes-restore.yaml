@@ -17,7 +17,7 @@ spec:
     seccompProfile: { type: RuntimeDefault }
   containers:
     - name: restore
-      image: hearsay:0.11.0
+      image: hearsay:0.12.0
       command: [sleep, "3600"]
       resources:
         limits: { cpu: 100m, memory: 128Mi }

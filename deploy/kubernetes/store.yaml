@@ -30,7 +30,7 @@ spec:
           labelSelector: { matchLabels: { app: hearsay-store } }
       containers:
         - name: agent
-          image: hearsay:0.11.0
+          image: hearsay:0.12.0
           env:
             - { name: NODE_OPTIONS, value: "--max-old-space-size=160 --max-semi-space-size=4" }
             - { name: HEARSAY_LABEL, value: shop }

@@ -6,8 +6,8 @@ import { aliveOf, peerAddress, Rig } from './rig.ts'
 
 const metaWith = (valueBytes: number) => metaOfTags(new Map([['k', 'x'.repeat(valueBytes)]]))
 
-test('a member announces version 16', () => {
-  expect(hearsayVersion(metaWith(400) ?? new Uint8Array())).toBe(16)
+test('a member announces version 17', () => {
+  expect(hearsayVersion(metaWith(400) ?? new Uint8Array())).toBe(17)
 })
 
 test('tags that fill the last byte still fit, and announce version 9', () => {
@@ -17,7 +17,7 @@ test('tags that fill the last byte still fit, and announce version 9', () => {
 })
 
 test.each([
-  ['short tags', metaWith(400), 16, true],
+  ['short tags', metaWith(400), 17, true],
   ['full tags', metaWith(500), 9, true],
   ['another program', undefined, 0, false],
 ])('the view of a member shows the version for %s', (_, meta, version, hearsay) => {

@@ -43,7 +43,7 @@ let images: Images
 beforeAll(async () => {
   if (isWithoutPodman) return
   images = await Images.open()
-  await images.build('hearsay:0.11.0', file('deploy/Dockerfile'), root)
+  await images.build('hearsay:0.12.0', file('deploy/Dockerfile'), root)
 })
 afterAll(() => images?.[Symbol.asyncDispose]())
 
@@ -85,7 +85,7 @@ describe.skipIf(isWithoutPodman || isMissing(...KUBERNETES))('Kubernetes', () =>
     )
     machine = await Machine.start()
     kubernetes = new Kubernetes(machine)
-    await kubernetes.start(images, 'hearsay:0.11.0', 'pause:1', 'shop:1')
+    await kubernetes.start(images, 'hearsay:0.12.0', 'pause:1', 'shop:1')
     await kubernetes.run('create', 'secret', 'generic', 'gossip', `--from-literal=keys=${key}`)
     await apply('gossip.yaml')
   })
