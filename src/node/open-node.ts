@@ -25,7 +25,6 @@ import {
   type Node,
   type NodeOptions,
   type NodeParts,
-  realClock,
   startNode,
 } from '../host/index.ts'
 import { findAddress } from './address-watch.ts'
@@ -35,6 +34,7 @@ import { openDefaultFolder } from './default-folder.ts'
 import { defaultName, withOwnIdentity } from './default-name.ts'
 import { nodeBudget } from './heap.ts'
 import { readKeyText } from './key-text.ts'
+import { nodeClock } from './node-clock.ts'
 import { readOptions } from './options.ts'
 import type { Plan } from './plan.ts'
 import { projectOf } from './project.ts'
@@ -76,7 +76,7 @@ export async function openNode(
   checkRuntime(process.versions)
   const plan = await withProtection(withOwnIdentity(readOptions(options), hostname()))
   throwIfAborted(plan.signal)
-  const clock = realClock()
+  const clock = nodeClock()
   const self = { name: plan.name }
   const logger = loggerOf(plan.logger, () => self.name)
   const opening: Opening = { plan, self, logger, clock, makeMachine, extras }
@@ -158,7 +158,7 @@ async function openOn(place: Place, opening: Opening): Promise<Node> {
       transport,
       clock,
       remains: () => ({
-        clock: realClock({ isIdle: true }),
+        clock: nodeClock({ isIdle: true }),
         dialler: new Tcp([], { dialTimeoutMs, isIdle: true }),
         onExit,
       }),

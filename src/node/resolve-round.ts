@@ -1,6 +1,7 @@
 // One round over all seeds. It passes on addresses while other names are still being resolved, and
 // builds the result at the end. Each address is dialled once, even if several seeds have it.
 
+import { setImmediate } from 'node:timers'
 import type { Address, JoinTarget } from '../core/index.ts'
 import type { Resolved, UnresolvedSeed } from '../host/index.ts'
 

@@ -3,6 +3,7 @@
 // the node cannot keep up, it drops the oldest ones.
 
 import type dgram from 'node:dgram'
+import { setImmediate } from 'node:timers'
 import { Address, isMappedIpv4 } from '../core/index.ts'
 import type { TransportListener } from '../host/index.ts'
 import { parseIp } from './address-text.ts'

@@ -28,25 +28,35 @@ export interface Clock {
 /** The longest delay of a platform timer. */
 const DELAY_MS_MAX = 2_147_483_647
 
+/** The source of a real clock's time and timers. */
+export interface Timers {
+  readonly performance: { readonly timeOrigin: number; now(): number }
+  setTimeout(run: () => void, delayMs: number): ReturnType<typeof setTimeout>
+  clearTimeout(timer: ReturnType<typeof setTimeout> | undefined): void
+  readonly setImmediate?: (run: () => void) => unknown
+}
+
 export interface RealClockOptions {
+  /** Default: the global ones, which a test may replace. */
+  readonly timers?: Timers
   /** Its alarms do not keep the process from ending. */
   readonly isIdle?: boolean
 }
 
 /** The clock of this process. */
-export function realClock({ isIdle = false }: RealClockOptions = {}): Clock {
+export function realClock({ isIdle = false, timers = globalThis }: RealClockOptions = {}): Clock {
   // Node loads `performance` at its first use, and some programs never need the time.
   let origin: Millis | undefined
   const now = () => {
-    origin ??= performance.timeOrigin
-    return origin + performance.now()
+    origin ??= timers.performance.timeOrigin
+    return origin + timers.performance.now()
   }
   return {
     now,
     // The only reading of the wall clock in the whole project.
     wallOffset: () => Date.now() - now(),
-    alarm: (ring) => new RealAlarm(now, ring, isIdle),
-    soon: typeof setImmediate === 'function' ? setImmediate : (run) => setTimeout(run, 0),
+    alarm: (ring) => new RealAlarm(timers, now, ring, isIdle),
+    soon: timers.setImmediate ?? ((run) => timers.setTimeout(run, 0)),
     seed: randomSeed,
   }
 }
@@ -61,6 +71,7 @@ function randomSeed(): number {
  * (Node 20).
  */
 class RealAlarm implements Alarm {
+  readonly #timers: Timers
   readonly #now: () => Millis
   readonly #ring: () => void
   readonly #fire: () => void
@@ -68,7 +79,8 @@ class RealAlarm implements Alarm {
   #atMs = Number.POSITIVE_INFINITY
   #timer: ReturnType<typeof setTimeout> | undefined
 
-  constructor(now: () => Millis, ring: () => void, isIdle: boolean) {
+  constructor(timers: Timers, now: () => Millis, ring: () => void, isIdle: boolean) {
+    this.#timers = timers
     this.#now = now
     this.#ring = ring
     this.#isIdle = isIdle
@@ -80,12 +92,12 @@ class RealAlarm implements Alarm {
     this.#atMs = atMs
     if (atMs === Number.POSITIVE_INFINITY) return
     const delayMs = Math.ceil(atMs - this.#now())
-    this.#timer = setTimeout(this.#fire, Math.min(Math.max(delayMs, 1), DELAY_MS_MAX))
+    this.#timer = this.#timers.setTimeout(this.#fire, Math.min(Math.max(delayMs, 1), DELAY_MS_MAX))
     if (this.#isIdle) this.#timer.unref?.()
   }
 
   clear(): void {
-    clearTimeout(this.#timer)
+    this.#timers.clearTimeout(this.#timer)
     this.#timer = undefined
   }
 
