@@ -119,7 +119,8 @@ export class Core implements Machine, Reads {
   }
 
   get unsent(): number {
-    return this.#parts.outbox.backlog.size + this.#parts.events.batcher.size
+    const { events, members, outbox } = this.#parts
+    return members.hasPeers ? outbox.backlog.size + events.batcher.size : 0
   }
 
   queued(): { readonly membership: number; readonly user: number } {

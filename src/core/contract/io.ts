@@ -119,7 +119,7 @@ export interface Reads {
   readonly health: number
   /** The checksum of our view, as in `ViewAnswer`. */
   viewChecksum(): number
-  /** Our own user messages that have not entered the transmit queue. */
+  /** Our own user messages that have not entered the transmit queue, while another member could receive them. */
   readonly unsent: number
   /** Our writes of shared keys that no living member has acknowledged. */
   readonly unconfirmedWrites: number
