@@ -50,8 +50,8 @@ export class Readiness implements Part {
   readonly #waiters = new Set<Waiter>()
   readonly #joinChecks: JoinCheck[] = []
   readonly #check: () => void
-  #settled: boolean
-  #hasMetOthers = false
+  /** It stays true when the members go. A node that was found may never complete a round of its own. */
+  #hasJoined: boolean
   #checkPending = false
   #closed: HearsayError | undefined
   #obstacle: Obstacle | undefined
@@ -60,14 +60,9 @@ export class Readiness implements Part {
 
   constructor(parts: ReadinessParts) {
     this.#parts = parts
-    this.#settled = !parts.hasSeeds
+    this.#hasJoined = !parts.hasSeeds
     if (!parts.hasSeeds && !parts.awaitsStorage) this.caughtUpMs = parts.clock.now()
     this.#check = () => this.#settle()
-  }
-
-  /** Whether this node has seeds, and has neither met another member nor learned that there is none. */
-  get isJoining(): boolean {
-    return !this.#settled && !this.#hasMetOthers
   }
 
   get hasValues(): boolean {
@@ -76,7 +71,7 @@ export class Readiness implements Part {
 
   /** Whether a wait without `atLeast` would end without any further news. */
   get isReady(): boolean {
-    const hasJoined = this.#closed === undefined && (this.#settled || this.#parts.alive() > 1)
+    const hasJoined = this.#closed === undefined && this.#hasJoined
     return hasJoined && this.hasValues && this.obstacleText === undefined
   }
 
@@ -123,14 +118,14 @@ export class Readiness implements Part {
     this.#waiters.add(waiter)
     if (this.#closed !== undefined) settle.reject(this.#closed)
     // A node that is alone needs no event loop iteration, which a virtual clock would not give by itself.
-    else if (this.#settled && this.#parts.living() === 1) this.#settle()
+    else if (this.#hasJoined && this.#parts.living() === 1) this.#settle()
     else this.memberChanged()
     return () => this.#waiters.delete(waiter)
   }
 
   /** Handles the end of a round over all seeds. */
   roundEnded({ joined, alone }: { readonly joined: boolean; readonly alone: boolean }): void {
-    if (joined || alone) this.#settled = true
+    if (joined || alone) this.#hasJoined = true
     // The first member stays ready, whoever joins it later.
     if (alone && !joined && this.#parts.alive() === 1)
       for (const check of this.#joinChecks) check.stop()
@@ -161,7 +156,7 @@ export class Readiness implements Part {
 
   /** Checked once in an event loop iteration, because a push/pull may bring thousands of changes. */
   memberChanged(): void {
-    if (this.isJoining) this.#hasMetOthers = this.#parts.alive() > 1
+    this.#hasJoined ||= this.#parts.alive() > 1
     if (this.#waiters.size === 0 || this.#checkPending) return
     this.#checkPending = true
     this.#parts.clock.soon(this.#check)
@@ -184,7 +179,7 @@ export class Readiness implements Part {
     const size = this.#parts.alive()
     for (const { needs, settle } of due) {
       const { atLeast } = needs
-      const enough = atLeast === undefined ? this.#settled || size > 1 : size >= atLeast
+      const enough = atLeast === undefined ? this.#hasJoined : size >= atLeast
       if (enough) settle.resolve({ size, alone: size === 1 })
     }
   }

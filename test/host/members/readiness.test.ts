@@ -15,7 +15,7 @@ beforeEach(() => {
   results = []
 })
 
-function newReadiness(alive: number): Readiness {
+function newReadiness(count: () => number): Readiness {
   const clock = {
     now: () => 0,
     wallOffset: () => 0,
@@ -23,7 +23,6 @@ function newReadiness(alive: number): Readiness {
     soon: (run: () => void) => soon.push(run),
     seed: () => 1,
   }
-  const count = () => alive
   return new Readiness({
     seedsText: () => '',
     selfName: 'db-0',
@@ -44,7 +43,7 @@ function wait(readiness: Readiness, atLeast?: number): void {
 }
 
 test('is not reached while other members reject the name, however many are alive', async () => {
-  const readiness = newReadiness(3)
+  const readiness = newReadiness(() => 3)
   readiness.obstacleChanged({ kind: 'name-taken', holder: HOLDER })
   readiness.roundEnded({ joined: true, alone: false })
   readiness.valuesArrived()
@@ -60,4 +59,17 @@ test('is not reached while other members reject the name, however many are alive
     { size: 3, alone: false },
     { size: 3, alone: false },
   ])
+})
+
+test('a node that another one has found stays ready when that one goes', async () => {
+  let alive = 2
+  const readiness = newReadiness(() => alive)
+  readiness.memberChanged()
+  readiness.valuesArrived()
+  alive = 1
+  readiness.memberChanged()
+  wait(readiness)
+  await pass()
+  expect(readiness.isReady).toBe(true)
+  expect(results).toEqual([{ size: 1, alone: true }])
 })
