@@ -51,6 +51,7 @@ export const SLOW: readonly string[] = [
   'test/host/members/detection.test.ts',
   'test/host/members/ends.test.ts',
   'test/host/members/founding.test.ts',
+  'test/host/members/lost-member.test.ts',
   'test/host/members/seed-search.test.ts',
   'test/host/messaging/messages/message-faults.test.ts',
   'test/host/messaging/messages/message-limits.test.ts',

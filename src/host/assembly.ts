@@ -244,6 +244,7 @@ function stateOf(
     memberView: (name) => machine.memberView(name),
     caughtUpMs: () => readiness.caughtUpMs,
     mayBeSought: () => joining.mayMissMembers,
+    hasWaitedEnough: () => joining.hasWaitedEnough,
     wallOffsetMs: () => driver.wallOffsetMs,
     unixMs: () => reader.unixMs(),
     isDevelopment: parts.isDevelopment === true,

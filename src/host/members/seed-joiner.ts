@@ -81,7 +81,8 @@ export class Joining implements Part {
   readonly #seedWait: SteppedWait
   /** The wait runs at most once. */
   #isSeedWaitUsed = false
-  #mayStartAlone = false
+  #isAloneDue = false
+  #hasStartedAlone = false
   /** Whether this node has met a member, or has started alone. */
   #hasBegun = false
   #hasMetOthers = false
@@ -102,7 +103,7 @@ export class Joining implements Part {
     this.#seedWait = new SteppedWait(parts.clock, SOUGHT_STEPS)
     this.#retry = parts.clock.alarm(() => this.run())
     this.#aloneAlarm = parts.clock.alarm(() => {
-      this.#mayStartAlone = true
+      this.#isAloneDue = true
       this.#startAloneIfVacant()
     })
     if (parts.aloneAfterMs !== undefined)
@@ -150,6 +151,12 @@ export class Joining implements Part {
   get mayMissMembers(): boolean {
     const isOver = this.#parts.isLocal === true && this.#seedWait.usedMs >= SOUGHT_LOCALLY_MS
     return (this.mayBeSought && !isOver) || (this.#parts.seeds.length > 0 && !this.#hasTriedAll)
+  }
+
+  /** Whether `aloneAfterMs` has passed, and the seeds show no cluster that this node has yet to join. */
+  get hasWaitedEnough(): boolean {
+    if (!this.#isAloneDue || this.#last === undefined) return false
+    return isVacant(this.#last) || this.#parts.hasOthers()
   }
 
   stop(): void {
@@ -264,9 +271,8 @@ export class Joining implements Part {
 
   #startAloneIfVacant(): void {
     const { aloneAfterMs, hasOthers, logger } = this.#parts
-    if (!this.#mayStartAlone || this.#last === undefined || !isVacant(this.#last) || hasOthers())
-      return
-    this.#mayStartAlone = false
+    if (this.#hasStartedAlone || !this.hasWaitedEnough || hasOthers()) return
+    this.#hasStartedAlone = true
     logger.info(
       { aloneAfterMs },
       'no member was found, so this node starts alone and keeps searching',

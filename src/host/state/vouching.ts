@@ -4,7 +4,7 @@
 // Invariant: a member vouches only once it has caught up itself, and it says so before the comparison
 // begins. If none vouches, the search ends after a comparison with all members: that is a cluster that
 // starts. A blocked member may be the only one with the values, so it keeps such a search open. One that
-// cannot be reached does not stop a majority.
+// cannot be reached does not stop a majority, nor any start after `aloneAfterMs`.
 //
 // Among many members, they take turns at that comparison, in the order of their names. Each keeps asking one
 // that comes before it, so the result of the first reaches all.
@@ -29,6 +29,8 @@ export interface VouchingParts extends Pick<NodeMessages, 'request' | 'onRequest
   readonly memberView: (name: string) => MemberView | undefined
   /** Whether a running cluster may still turn up. */
   readonly mayBeSought: () => boolean
+  /** Whether `aloneAfterMs` lets the start go on without members that cannot be reached. */
+  readonly hasWaitedEnough: () => boolean
   /** When the start of this node has ended; Infinity before. */
   readonly caughtUpMs: () => Millis
   /** Whether a process at this address accepts connections and does not answer. */
@@ -292,10 +294,12 @@ export class Search {
 
   /** Whether no member that has gone during the search may hold values. */
   async #missesNone(): Promise<boolean> {
-    const { isBlocked, memberView } = this.#parts
+    const { caughtUpMs, hasWaitedEnough, isBlocked, memberView } = this.#parts
     const missed = [...this.#peerByName].filter(([name, peer]) => this.#isMissed(name, peer))
-    if (missed.length > this.#living().length) return false
-    if (missed.some(([, { answer }]) => answer === 'yes')) return false
+    const areNeeded =
+      missed.length > this.#living().length || missed.some(([, { answer }]) => answer === 'yes')
+    const isStarting = caughtUpMs() === Number.POSITIVE_INFINITY
+    if (areNeeded && !(isStarting && hasWaitedEnough())) return false
     const checks = missed
       .flatMap(([name]) => memberView(name) ?? [])
       .map((one) => isBlocked(one.address))

@@ -83,6 +83,7 @@ export class FakeState {
       faults,
       effects: new EffectCalls({ faults, clock: realClock(), logger: guardedLogger(undefined) }),
       mayBeSought: () => false,
+      hasWaitedEnough: () => false,
       mayVouch: () => true,
       caughtUpMs: () => 0,
       isBlocked: async () => false,
