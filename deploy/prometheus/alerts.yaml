@@ -83,7 +83,7 @@ groups:
             Locks and jobs wait, because the council cannot decide:
             {{ if eq $labels.cause "absent" }}voters have fallen silent. `hearsay doctor` at this member names them.
             Only if you have seen on their hosts that they have stopped for good, run `hearsay remove NAME...` here.
-            {{- else if eq $labels.cause "outdated" }}a member runs release 0.10.0, so complete the upgrade.
+            {{- else if eq $labels.cause "outdated" }}a member runs another release, so complete the upgrade.
             {{- else }}`hearsay doctor` at this member explains the cause `{{ $labels.cause }}`.{{ end }}
       - alert: HearsayNoQuorum
         expr: hearsay_jobs_without_quorum > 0 unless hearsay_leaving == 1

@@ -235,7 +235,7 @@ function stateOf(
     ...{ bindContext: parts.bindContext, config: parts.config, links: parts.links },
     writes: messenger.writes,
     lock: locks.lock,
-    hasLocks: () => leases.council.cause?.kind !== 'outdated',
+    lockProblem: () => leases.council.problem,
     seesMajority: () => 2 * (peerNames().length + 1) > machine.clusterSize,
     whenReady: (waiting) => (gate.isOpen ? undefined : gate.pass(0, waiting, async () => {})),
     reads: machine.state,

@@ -42,7 +42,6 @@ const RARE_REQUESTS = {
   ],
   'hearsay:schedule-history': '"other"',
   'hearsay:stored-tags': { build: 'a', afterVersion: 0 },
-  'hearsay:await-table': 'limits',
   'hearsay:caught-up': '',
   'hearsay:founded': '',
   'hearsay:blocks': '',

@@ -38,8 +38,8 @@ const rows: readonly Row[] = [
     defect: 'updates a key while other members do',
     aim: 'delivery',
     file: 'host/state/keyed-writes.ts',
-    find: 'if (hasLocks()) return',
-    replace: 'if (false) return',
+    find: 'await lock(`hearsay:update',
+    replace: 'return await section(new AbortController())\n      await lock(`hearsay:update',
   },
   {
     name: 'delete-is-not-repeated',

@@ -36,8 +36,8 @@ export const limitMutants: readonly Mutant[] = [
     patches: [
       {
         file: 'host/coordination/hand-over/keepers.ts',
-        find: "this.#inState('standby')",
-        replace: 'new Map()',
+        find: "= this.#inState('standby')",
+        replace: '= new Map()',
       },
     ],
   },

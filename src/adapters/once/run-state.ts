@@ -170,7 +170,7 @@ function endAfterRejection(state: RunState, error: unknown, isCancelled: boolean
 }
 
 function afterNote(state: RunState, { status, candidate, trustsKey }: Noted): RunState {
-  // The seats may lack its end: after a stall, or if a member of 0.10.0 has run it.
+  // The seats may lack its end after a stall.
   if (status.isOver) return { ...state, at: { step: 'finish' } }
   const seemsNew = state.role === 'runs' && status.runner === undefined
   // The free key shows that no run has finished. One may have been cut off, which only `takeOver` may repeat.

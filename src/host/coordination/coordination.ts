@@ -252,8 +252,6 @@ export class Coordination implements Part {
 
   get #hasUnplacedKeys(): boolean {
     const { council, host, reports } = this.leases
-    // Beside a member of 0.10.0, no seat takes the end of a job.
-    if (council.cause?.kind === 'outdated') return false
     return !council.isIdle || (reports.open > 0 && host.roster.hasOthers)
   }
 
@@ -300,11 +298,7 @@ function makeShards(
   const sets = new HandlerSets({ selfName, handlers, memberViews })
   const shards = new Shards({ leases, providers, sets, reportAbsence }, parts.allowsSplit)
   keyed.keeper = shards
-  providers.leases = {
-    areGranted: () => leases.council.cause?.kind !== 'outdated',
-    problem: () => leases.council.problem,
-    leaseMs: LEASE_MS,
-  }
+  providers.leases = { problem: () => leases.council.problem, leaseMs: LEASE_MS }
   return shards
 }
 

@@ -14,7 +14,6 @@ import {
   slotKey,
   type WriteMark,
 } from '../../core/index.ts'
-import type { Logger } from '../api/node-api.ts'
 import type { NodeOnce } from '../api/once-api.ts'
 import type { WriteOptions, Written } from '../api/shared-kinds-api.ts'
 import type { Waiting } from '../api/waiting-api.ts'
@@ -26,7 +25,6 @@ import { CallTable } from '../base/call-table.ts'
 import { namedError } from '../base/named-error.ts'
 import { show } from '../base/texts.ts'
 import { messageOf } from '../base/thrown.ts'
-import { warnOnce } from '../base/warning-limit.ts'
 import type { NodeLimits } from '../network/links/limits.ts'
 import { NewestSlots, type NewestSlotsParts } from './newest-slots.ts'
 import { NOTHING_DONE, type SharedWrite } from './shared-space.ts'
@@ -36,8 +34,6 @@ import type { StateAsker } from './state-commands.ts'
 const PEERS_MAX = 8
 const RECOUNT_MS = 1000
 const MAJORITY_LOCK = 'hearsay:majority'
-const UNLOCKED =
-  'no lock is granted beside a member of 0.10.0, so updates of one key on several members can lose changes until the upgrade is complete'
 
 export interface KeyedWritesParts
   extends NewestSlotsParts,
@@ -45,10 +41,9 @@ export interface KeyedWritesParts
   readonly bindContext?: BindContext | undefined
   readonly config: Config
   readonly limits: NodeLimits
-  readonly logger: Logger
   readonly lock: NodeOnce['lock']
-  /** False beside a member of 0.10.0. */
-  readonly hasLocks: () => boolean
+  /** Why no lock can be granted now, with the next step. */
+  readonly lockProblem: () => string | undefined
   /** Whether the living members are more than half of the cluster. */
   readonly seesMajority: () => boolean
   /** Resolves when this node has the shared values; undefined if it has them. */
@@ -135,7 +130,7 @@ export class KeyedWrites {
     }
     const waiting = { timeoutMs: options.timeoutMs }
     const late = () =>
-      'the lock of the key was busy, or the members did not answer; nothing was written'
+      `${this.#parts.lockProblem() ?? 'the lock of the key was busy, or the members did not answer'}; nothing was written`
     const what = needsLock ? 'update' : 'write'
     return this.#calls.run(async () => {
       const turn = wait({ clock: this.#parts.clock, waiting, what, late, begin })
@@ -156,12 +151,12 @@ export class KeyedWrites {
 
   /** Ends at least the first turn, and never rejects. */
   async #takeLocked(place: SlotPlace, turns: Set<Turn>): Promise<void> {
-    const { config, hasLocks, lock, logger, whenReady } = this.#parts
+    const { config, lock, whenReady } = this.#parts
     let taken = [...turns]
-    const section = async (run?: { readonly signal: AbortSignal }) => {
+    const section = async ({ signal }: { readonly signal: AbortSignal }) => {
       taken = [...turns]
       await this.newest.fetch(place, livingWaitMs(config))
-      run?.signal.throwIfAborted()
+      signal.throwIfAborted()
       const writes: Promise<Written>[] = []
       for (const turn of taken.filter((one) => turns.has(one))) {
         const written = turn.write()
@@ -172,9 +167,7 @@ export class KeyedWrites {
     }
     const ended: Promise<void> = (async () => {
       await whenReady({})
-      if (hasLocks()) return await lock(`hearsay:update ${place.map} ${place.key}`, section)
-      warnOnce(logger, {}, UNLOCKED)
-      await section()
+      await lock(`hearsay:update ${place.map} ${place.key}`, section)
     })()
     await ended.catch((error) => {
       for (const turn of taken) if (turn.needsLock) turn.settle.reject(error)
@@ -226,14 +219,14 @@ export class KeyedWrites {
     })
 
   async #earlierWrites(place: SlotPlace, options: WriteOptions): Promise<readonly WriteMark[]> {
-    const { config, hasLocks, lock, seesMajority, whenReady } = this.#parts
+    const { config, lock, seesMajority, whenReady } = this.#parts
     const { timeoutMs = livingWaitMs(config) } = options
     try {
       const ready = whenReady({ timeoutMs })
       if (ready !== undefined) await ready
       // A stamp outranks the writes behind a partition, but a removal must see them. Only the council can tell
       // members that have ended from those that are cut off.
-      if (place.lattice !== 'register' && !seesMajority() && hasLocks())
+      if (place.lattice !== 'register' && !seesMajority())
         await lock(MAJORITY_LOCK, () => {}, { timeoutMs })
       return await this.newest.fetch(place, timeoutMs)
     } catch (error) {

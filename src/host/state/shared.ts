@@ -2,6 +2,7 @@
 // passes their writes to the core.
 
 import { HearsayError, type Millis, type Notice } from '../../core/index.ts'
+import type { Logger } from '../api/node-api.ts'
 import type { Codec, CustomOptions, MapOptions, SharedValues } from '../api/shared-api.ts'
 import { checkFunction, checkMapName, checkStateOptions, isObject } from '../base/arguments.ts'
 import type { EffectCalls } from '../base/async/effect-calls.ts'
@@ -37,6 +38,7 @@ export interface SharedStateParts
     KeyedWritesParts,
     WatchersParts {
   readonly gate: Pick<JoinGate, 'checkRead'>
+  readonly logger: Logger
   readonly unixMs: () => Millis
   readonly effects: EffectCalls
   /** Checks the application's merge functions with the values that they meet. */

@@ -106,7 +106,7 @@ export class FakeState {
       ...({ links: {}, writes: {} } as Pick<NodeStateParts, 'links' | 'writes'>),
       config: makeConfig({ name: selfName, advertise: ipv4(127, 0, 0, 1, 7946) }),
       lock: () => Promise.reject(new Error('a fake state has no locks')),
-      hasLocks: () => false,
+      lockProblem: () => undefined,
       seesMajority: () => true,
       whenReady: () => undefined,
       request: () => Promise.reject(new Error('a fake state has no other members')),

@@ -207,11 +207,10 @@ test('requests with arbitrary content leave jobs and locks working', async () =>
   const values = await fc.sample(fc.oneof(fc.jsonValue(), message, fc.array(message)), {
     numRuns: 100,
   })
-  const asked = ['vote', 'council', 'run', 'once-wait', 'once-turn', 'await-table'].flatMap(
-    (name) =>
-      values.map((value) =>
-        cluster.node('n1').request('n2', `hearsay:${name}`, JSON.stringify(value)),
-      ),
+  const asked = ['vote', 'council', 'run', 'once-wait', 'once-turn'].flatMap((name) =>
+    values.map((value) =>
+      cluster.node('n1').request('n2', `hearsay:${name}`, JSON.stringify(value)),
+    ),
   )
   await cluster.complete(Promise.allSettled(asked))
   expect(

@@ -19,8 +19,6 @@ const REMEMBERED_MAX = 4096
 const ADDRESS_KEPT_MS = 86_400_000
 /** The verdicts that one partition causes fall within this time. */
 const VERDICT_MS = 60_000
-/** Release 0.10.0 announces the first version, and has no council. Any release announces the second if its tags are full. */
-const [OUTDATED_VERSION, SHORT_VERSION] = [14, 9]
 
 /** After `left` and `removed`, the runs of the process may go on. */
 type End = 'exited' | 'left' | 'removed'
@@ -46,13 +44,6 @@ const runOf = (runId: number | undefined) =>
   runId === undefined ? '' : (runId & 0xffff).toString(36)
 
 export class Attendance {
-  /** The living members of a release without the council. */
-  readonly outdated = new Set<string>()
-  /** The members of that release that have fallen silent, by their address. They may go on granting keys. */
-  readonly lostOutdated = new BoundedMap<string, Absentee>(REMEMBERED_MAX)
-  /** The living members whose meta is too full to show their release, and that have not answered yet. */
-  readonly unchecked = new Set<string>()
-  readonly #selfName: string
   readonly #clock: Clock
   readonly #roster: Roster
   readonly #processId: string
@@ -71,31 +62,31 @@ export class Attendance {
   #contactMs = Number.NEGATIVE_INFINITY
   #recent = { seats: 0, untilMs: 0 }
 
-  constructor({ clock, roster, processId, selfName }: TableHost, showsExits: boolean) {
+  constructor({ clock, roster, processId }: TableHost, showsExits: boolean) {
     this.#showsExits = showsExits
-    this.#selfName = selfName
     this.#processId = processId
     this.#clock = clock
     this.#roster = roster
   }
 
-  /** Returns whether another process has taken the name. */
-  memberChanged(member: MemberView, change: Change): boolean {
+  /** Says whether a member has appeared, or another process has taken its name. */
+  memberChanged(member: MemberView, change: Change): 'appeared' | 'restarted' | undefined {
     const { name, runId } = member
-    if (!member.hearsay) return false
+    if (!member.hearsay) return undefined
     const [before, address] = [this.#presenceByName.get(name), String(member.address)]
     if (!isLiving(member)) {
       if (change === 'forget') this.#forgetOldAddresses()
       else this.#noteAbsence(member, address)
-      return false
+      return undefined
     }
     const isOther = before?.runId !== undefined && runId !== undefined && before.runId !== runId
     if (isOther && before.address === address) this.#noteEnd(name, before.runId, 'exited')
-    if (before === undefined || isOther || before.address !== address) this.#notePresence(member)
-    return isOther
+    if (!isOther && before?.address === address) return undefined
+    this.#notePresence(member)
+    return isOther ? 'restarted' : 'appeared'
   }
 
-  #notePresence({ name, runId, address, version }: MemberView): void {
+  #notePresence({ name, runId, address }: MemberView): void {
     const presence = { runId, address: String(address), bornMs: this.#clock.now() }
     this.#presenceByName.set(name, presence)
     this.forget(presence.address)
@@ -104,11 +95,6 @@ export class Attendance {
     this.#endByRun.delete(`${runOf(runId)} ${name}`)
     this.#endByRun.delete(` ${name}`)
     this.#latestMsByRun.delete(`${runOf(runId)} ${name}`)
-    this.outdated.delete(name)
-    this.unchecked.delete(name)
-    if (version > OUTDATED_VERSION || name === this.#selfName) return
-    if (version === SHORT_VERSION) this.unchecked.add(name)
-    else this.outdated.add(name)
   }
 
   #noteAbsence({ name, runId, status, hasCrashed, isLeaf }: MemberView, address: string): void {
@@ -118,15 +104,12 @@ export class Attendance {
     const mayHaveExited = status === 'dead' && hasClosed && (isLeaf || !this.#showsExits)
     if (mayHaveExited) this.#latestMsByRun.setNewest(`${runOf(runId)} ${name}`, nowMs + LEASE_MS)
     this.#presenceByName.delete(name)
-    this.unchecked.delete(name)
-    const isOutdated = this.outdated.delete(name)
     if (status === 'left' || hasCrashed) {
       this.#noteEnd(name, runId, status === 'left' ? 'left' : 'exited')
       this.forget(address)
       this.#endedMsByAddress.setNewest(address, nowMs)
     } else if (isLeaf) this.leafSilentMs = nowMs
-    else if (!isOutdated || mayHaveExited) this.noteSilence({ name, address })
-    else this.lostOutdated.setNewest(address, { name, address, isOutdated })
+    else this.noteSilence({ name, address })
   }
 
   #forgetOldAddresses(): void {
@@ -150,9 +133,7 @@ export class Attendance {
     const isMissing = (seat: Seat) =>
       seat.address !== present && !this.mayLive(seat) && !this.hasEnded(seat)
     const missing = seats.filter((seat) => seat.name === name && isMissing(seat))
-    const silent = [...this.silent, ...this.lostOutdated.values()].filter(
-      (one) => one.name === name,
-    )
+    const silent = this.silent.filter((one) => one.name === name)
     for (const { process } of missing) this.#endByRun.setNewest(keyOf(name, process), 'removed')
     for (const { address } of [...missing, ...silent]) {
       this.forget(address)
@@ -161,18 +142,9 @@ export class Attendance {
     return missing.length + silent.length > 0
   }
 
-  /** Notes the answer of a member; `ageMs` is undefined if it has no council. */
-  noteAnswer(name: string, ageMs: Millis | undefined): void {
+  noteAge(name: string, ageMs: Millis): void {
     const presence = this.#presenceByName.get(name)
-    if (presence === undefined) return
-    this.unchecked.delete(name)
-    if (ageMs === undefined) this.outdated.add(name)
-    else presence.bornMs = Math.min(presence.bornMs, this.#clock.now() - ageMs)
-  }
-
-  /** Whether a living member could take a seat. */
-  mayApply(name: string): boolean {
-    return !this.outdated.has(name)
+    if (presence) presence.bornMs = Math.min(presence.bornMs, this.#clock.now() - ageMs)
   }
 
   /** When the process began, at the latest. */
@@ -229,7 +201,6 @@ export class Attendance {
   }
 
   forget(address: string): void {
-    this.lostOutdated.delete(address)
     this.#silentByAddress.delete(address)
   }
 

@@ -1,7 +1,8 @@
 // The council as one node sees it: its term, and whether the votes of this node count in it. This file answers the
 // questions of other members, and spreads each new term. reviewer.ts decides when this node proposes one.
 //
-// Invariant: a vote counts only at a seat that has promised no later term, is not fenced, and knows no member of 0.10.0.
+// Invariant: a vote counts only at a seat that has promised no later term, is not fenced, and knows no member of
+// another release.
 
 import type { Change, MemberView, Millis } from '../../../core/index.ts'
 import { Rendezvous } from '../../base/rendezvous.ts'
@@ -19,10 +20,10 @@ import {
   readQuestion,
 } from './messages.ts'
 import { obstacleText, uncheckedText } from './obstacle-text.ts'
-import { ReleaseCheck } from './release-check.ts'
+import { OWN_VERSION, ReleaseCheck } from './release-check.ts'
 import { type ReviewParts, registrarsOf } from './review.ts'
 import { Reviewer } from './reviewer.ts'
-import { absenceOf, type Obstacle } from './roll-call-rule.ts'
+import type { Obstacle } from './roll-call-rule.ts'
 import type { Seat, Term } from './term.ts'
 
 type Given = 'allowsSplit' | 'attendance' | 'commands' | 'config' | 'host' | 'machine' | 'tokens'
@@ -46,7 +47,7 @@ export class Council {
   readonly #acceptor = new Acceptor()
   readonly #cutOff: CutOff
   readonly #fence: Fence
-  readonly #releaseCheck: ReleaseCheck
+  readonly #releases: ReleaseCheck
   readonly #reviewer: Reviewer
   readonly #listeners: (() => void)[] = []
   readonly #startMs: Millis
@@ -54,18 +55,24 @@ export class Council {
   readonly #informed = new Set<string>()
   #ownSeat: Seat | undefined
   #ranking: Rendezvous | undefined
-  #wasOutdated = false
   #hasRestoredClaims = false
 
   constructor(parts: CouncilParts) {
     const { aloneAfterMs = Number.POSITIVE_INFINITY, attendance, host, records } = parts
-    const { clock, processId } = host
+    const { clock, processId, selfName } = host
     const [acceptor, listing] = [this.#acceptor, new Listing({ ...parts, clock })]
     const answer = (question: Question) => this.#answer(question)
-    const onAnswer = ({ term, token }: Answer) => this.hear(term, token)
-    const envoy = new Envoy({ host, acceptor, attendance, records, answer, onAnswer })
+    const onAnswer = (name: string, { ageMs, protocol, term, token }: Answer) => {
+      attendance.noteAge(name, ageMs)
+      releases.noteAnswer(name, protocol)
+      this.hear(term, token)
+    }
+    const envoy = new Envoy({ host, acceptor, records, answer, onAnswer })
+    const ask = (name: string) => envoy.ask(name, { op: 'poll' })
+    const releases = new ReleaseCheck({ clock, selfName, ask, onChange: () => this.#changed() })
     const mayStartAlone = () => clock.now() >= this.#startMs + aloneAfterMs
-    this.#parts = { ...parts, acceptor, envoy, listing, mayStartAlone, processId }
+    this.#parts = { ...parts, acceptor, envoy, listing, mayStartAlone, processId, releases }
+    this.#releases = releases
     this.#host = host
     this.#startMs = clock.now()
     this.#cutOff = new CutOff(host, attendance)
@@ -75,13 +82,6 @@ export class Council {
       fence: this.#fence,
       spread: () => this.#spread(),
       onChosen: (term, polled) => this.#announce(term, polled),
-      onReviewed: () => this.#followOutdated(),
-    })
-    const ask = (name: string) => envoy.ask(name, { op: 'poll' }).then(() => this.#followOutdated())
-    this.#releaseCheck = new ReleaseCheck({
-      clock: host.clock,
-      unchecked: attendance.unchecked,
-      ask,
     })
     host.onRequest(COUNCIL_REQUEST, ({ text }) => {
       const question = readQuestion(text)
@@ -116,20 +116,19 @@ export class Council {
       this.#ownSeat !== undefined &&
       !this.#acceptor.isChanging &&
       !this.#fence.isUp &&
-      this.#parts.attendance.unchecked.size === 0 &&
+      this.#releases.unchecked.size === 0 &&
       !this.isBarred
     )
   }
 
   /** Others may grant keys without this council, so its holders must stop. */
   get isBarred(): boolean {
-    return this.#fence.isDropped || this.#hasRival
+    return this.#fence.isDropped || this.isMixed
   }
 
-  /** Whether a member of 0.10.0 may grant keys by its own rule. */
-  get #hasRival(): boolean {
-    const { allowsSplit, attendance } = this.#parts
-    return attendance.outdated.size > 0 || (attendance.lostOutdated.size > 0 && !allowsSplit)
+  /** Whether a member of another release lives (release-check.ts). */
+  get isMixed(): boolean {
+    return this.#releases.others.size > 0
   }
 
   get #checksReleases(): boolean {
@@ -139,7 +138,7 @@ export class Council {
   /** Whether the obstacle is likely to last for longer than a vote. */
   get isStalled(): boolean {
     const kind = this.obstacle?.kind
-    return this.#hasRival || kind === 'absent' || kind === 'leases'
+    return this.isMixed || kind === 'absent' || kind === 'leases'
   }
 
   /** Whether this node is on a side of a partition that lacks the seats. Call it often, since it dials them. */
@@ -154,15 +153,13 @@ export class Council {
 
   /** Why calls find no quorum, with the next step; undefined if that is unknown. */
   get problem(): string | undefined {
-    const { unchecked } = this.#parts.attendance
+    const { unchecked } = this.#releases
     if (this.cause !== undefined) return obstacleText(this.cause)
     return this.#checksReleases && unchecked.size > 0 ? uncheckedText([...unchecked]) : undefined
   }
 
   get cause(): Obstacle | undefined {
-    const { lostOutdated, outdated } = this.#parts.attendance
-    if (outdated.size > 0) return { kind: 'outdated', names: [...outdated] }
-    return this.#hasRival ? absenceOf([...lostOutdated.values()], false) : this.obstacle
+    return this.isMixed ? { kind: 'outdated', names: [...this.#releases.others] } : this.obstacle
   }
 
   /** The living seats, the first for this key in front. That seat orders the calls for the key. */
@@ -174,7 +171,7 @@ export class Council {
     return this.#ranking.nearest(key, Number.POSITIVE_INFINITY)
   }
 
-  /** Calls the listener after each change of the term, and when this node begins to bar votes. */
+  /** Calls the listener after each change of the term, and of `isMixed`. */
   onChange(listener: () => void): void {
     this.#listeners.push(listener)
   }
@@ -204,7 +201,6 @@ export class Council {
     this.#informed.add(name)
     void this.#parts.envoy.ask(name, { op: 'poll' }).then((answer) => {
       if (answer === undefined) this.#informed.delete(name)
-      this.#followOutdated()
     })
   }
 
@@ -233,16 +229,17 @@ export class Council {
   memberChanged(member: MemberView, change: Change): boolean {
     const { attendance, envoy } = this.#parts
     const { name } = member
-    const hasRestarted = attendance.memberChanged(member, change)
+    const arrival = attendance.memberChanged(member, change)
+    const hasRestarted = arrival === 'restarted'
+    const isSeat = this.term?.seats.some((seat) => seat.name === name) === true
+    if (isSeat) this.#ranking = undefined
+    this.#releases.memberChanged(member, arrival !== undefined)
     if (change === 'suspect' || !member.hearsay) return hasRestarted
     if (hasRestarted || change !== 'update') this.#informed.delete(name)
     if (!this.#host.roster.lives(name)) envoy.forget(name)
-    const isSeat = this.term?.seats.some((seat) => seat.name === name) === true
-    if (isSeat) this.#ranking = undefined
     if (isSeat && this.term) attendance.checkQuorum(this.term, false)
     if (isSeat || this.obstacle !== undefined) envoy.failures = 0
-    if (this.#checksReleases) this.#releaseCheck.run()
-    this.#followOutdated()
+    if (this.#checksReleases) this.#releases.run()
     if (change === 'failed' && isSeat) this.#fence.check()
     this.#reviewer.memberChanged()
     return hasRestarted
@@ -258,7 +255,6 @@ export class Council {
     const seats = [...(term?.seats ?? []), ...attempts.flatMap((attempt) => attempt.seats)]
     const wasMissed = this.#parts.attendance.remove(name, seats)
     if (wasMissed && this.obstacle !== undefined) this.doubt()
-    this.#followOutdated()
     return wasMissed
   }
 
@@ -279,7 +275,7 @@ export class Council {
   close(): void {
     this.#reviewer.close()
     this.#fence.close()
-    this.#releaseCheck.close()
+    this.#releases.close()
   }
 
   // ---- answers ----------------------------------------------------------------------------
@@ -290,22 +286,19 @@ export class Council {
     const agrees = this.#apply(question)
     const { term, attempts, promised } = this.#acceptor
     const silent = term === undefined ? attendance.silent : []
-    const absent = [
-      ...attendance.lostOutdated.values(),
-      ...silent.map(({ name, address }) => ({ name, address })),
-    ]
     return {
       term,
       attempts,
       promised,
       agrees,
+      protocol: OWN_VERSION,
       process: processId,
       ageMs: clock.now() - this.#startMs,
       declines: this.#reviewer.state === 'leaving' || roster.isLeafAmongOthers,
       isFenced: this.#fence.isUp,
       isSought: mayBeSought(),
       source: listing.source,
-      absent: absent.slice(0, ABSENT_MAX),
+      absent: silent.slice(0, ABSENT_MAX).map(({ name, address }) => ({ name, address })),
       version: records.version,
       token: tokens.highest,
       page: question.op === 'pull' ? records.page(question.since) : undefined,
@@ -337,16 +330,14 @@ export class Council {
     this.#ownSeat = term.seats.find(({ process }) => process === this.#host.processId)
     this.#ranking = undefined
     this.#informed.clear()
-    if (this.isSeat) this.#releaseCheck.run()
-    // The roll call that has founded the first term has accounted for them.
-    if (before === undefined) attendance.lostOutdated.clear()
+    if (this.isSeat) this.#releases.run()
     attendance.noteVacated(before?.seats.length ?? 0)
     attendance.checkQuorum(term, true)
     if (this.#reviewer.state !== 'closed')
       this.#fence.follow(this.#ownSeat, term.origin !== before?.origin)
     this.#reviewer.adopted(this.#ownSeat)
     if (this.#hasRestoredClaims) this.shareRestored()
-    for (const listener of this.#listeners) listener()
+    this.#changed()
   }
 
   /** Two councils have met, as after a split brain. The seats of the earlier term give their claims to the later. */
@@ -358,10 +349,7 @@ export class Council {
     this.#parts.onMerge()
   }
 
-  #followOutdated(): void {
-    const isOutdated = this.#hasRival
-    if (isOutdated === this.#wasOutdated) return
-    this.#wasOutdated = isOutdated
+  #changed(): void {
     for (const listener of this.#listeners) listener()
   }
 

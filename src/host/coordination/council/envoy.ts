@@ -3,10 +3,8 @@
 
 import { BoundedMap } from '../../../core/base/bounded-map.ts'
 import { silenceMs } from '../../../core/base/waits.ts'
-import { isUnsupported } from '../../network/links/errors.ts'
 import type { TableHost } from '../hand-over/table.ts'
 import type { Acceptor } from './acceptor.ts'
-import type { Attendance } from './attendance.ts'
 import {
   type Answer,
   COUNCIL_REQUEST,
@@ -47,10 +45,9 @@ export type Answers = ReadonlyMap<string, Answer>
 export interface EnvoyParts {
   readonly host: TableHost
   readonly acceptor: Acceptor
-  readonly attendance: Attendance
   readonly records: Records
   readonly answer: (question: Question) => Answer
-  readonly onAnswer: (answer: Answer) => void
+  readonly onAnswer: (name: string, answer: Answer) => void
 }
 
 export class Envoy {
@@ -72,7 +69,7 @@ export class Envoy {
 
   /** Undefined without an answer. */
   async ask(name: string, question: Question): Promise<Answer | undefined> {
-    const { acceptor, attendance, host, onAnswer } = this.#parts
+    const { acceptor, host, onAnswer } = this.#parts
     if (name === host.selfName) return this.#parts.answer(question)
     const { unanswered } = this
     let hasAnswered = false
@@ -82,11 +79,9 @@ export class Envoy {
       const asking = host.request(name, COUNCIL_REQUEST, payload, { timeoutMs: this.answerMs })
       const answer = readAnswer((await host.paths.unlessDoubted(name, asking)).text)
       hasAnswered = true
-      attendance.noteAnswer(name, answer.ageMs)
-      onAnswer(answer)
+      onAnswer(name, answer)
       return answer
-    } catch (error) {
-      if (isUnsupported(error)) attendance.noteAnswer(name, undefined)
+    } catch {
       return undefined
     } finally {
       const open = Math.max(0, (unanswered.get(name) ?? 0) - 1)

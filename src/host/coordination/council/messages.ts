@@ -23,8 +23,6 @@ export type Question =
 export interface Absentee {
   readonly name: string
   readonly address: string
-  /** It ran 0.10.0, which goes on granting keys whatever the seeds list. */
-  readonly isOutdated?: boolean | undefined
 }
 
 /** The claims that have changed after a version of a table, up to `version`. */
@@ -34,6 +32,8 @@ export interface Page {
 }
 
 export interface Answer extends Standing {
+  /** Its version of hearsay's protocol. Version 16 does not tell it. */
+  readonly protocol: number | undefined
   readonly process: string
   readonly ageMs: Millis
   readonly promised: string
@@ -47,7 +47,7 @@ export interface Answer extends Standing {
   readonly isSought: boolean
   /** Its seeds, if they are a name or a function. */
   readonly source: string
-  /** The members that have failed in silence, and may grant keys: all while it has no term, else those of 0.10.0. */
+  /** While it has no term: the members that have failed in silence, and may grant keys. */
   readonly absent: readonly Absentee[]
   /** The version of its table of claims, and the highest fencing token that it knows. */
   readonly version: number
@@ -70,6 +70,7 @@ export function readAnswer(text: string): Answer {
   return {
     term: readOptionalTerm(fields.term),
     attempts: listOf(fields.attempts, ATTEMPTS_MAX).map(readTerm),
+    protocol: fields.protocol === undefined ? undefined : readCount(fields.protocol),
     process: textOf(fields.process),
     ageMs: numberOf(fields.ageMs, 0),
     promised: readId(fields.promised),
@@ -116,12 +117,8 @@ function readSeat(value: unknown): Seat {
 }
 
 function readAbsentee(value: unknown): Absentee {
-  const { name, address, isOutdated } = fieldsOf(value)
-  return {
-    name: textOf(name),
-    address: textOf(address),
-    isOutdated: isOutdated === true || undefined,
-  }
+  const { name, address } = fieldsOf(value)
+  return { name: textOf(name), address: textOf(address) }
 }
 
 function readPage(value: unknown): Page {

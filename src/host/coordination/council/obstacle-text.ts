@@ -12,7 +12,7 @@ const REMOVED_MAX = 20
 export function obstacleText(obstacle: Obstacle): string {
   switch (obstacle.kind) {
     case 'outdated':
-      return `${shown(obstacle.names)} runs release 0.10.0, which votes by another rule; no lock or job is granted here until all members run 0.11.0, so complete the upgrade`
+      return `${shown(obstacle.names)} runs another release of hearsay, which may vote by another rule; this member gets no lock, job or shard key until all members run one release, so complete the upgrade or the rollback`
     case 'absent':
       return absenceText(obstacle)
     case 'unheard':

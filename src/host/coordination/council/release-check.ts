@@ -1,18 +1,32 @@
-// Asks the members whose tags are too full to show their release, until each has answered or is gone.
-// No seat votes meanwhile, since such a member may run 0.10.0, and grant the same keys.
+// The one check of the protocol's version. Members of two versions may bid and vote by different rules. So beside a
+// living member of another version, this node holds no key, asks for none, gives no vote and calls no roll.
+//
+// It still takes part in each change of the term, and keeps the claims that it is sent. So the finished jobs, the open
+// leases and the highest token pass from one release to the next. docs/internals/locks.md has the formats that must stay.
+//
+// Full tags do not show a version. This file asks such members, until each has answered or is gone.
 
+import { HEARSAY_VERSION, SHORT_VERSION } from '../../../core/contract/meta.ts'
+import { isLiving, type MemberView } from '../../../core/index.ts'
 import type { Alarm, Clock } from '../../base/clock.ts'
 
+export const OWN_VERSION = Number(HEARSAY_VERSION)
 const PAUSE_MS = 250
 
 export interface ReleaseCheckParts {
   readonly clock: Clock
-  readonly unchecked: ReadonlySet<string>
+  readonly selfName: string
   /** Resolves after the answer has been noted, or has not come. */
   readonly ask: (name: string) => Promise<unknown>
+  /** Called when the first member of another version appears, and when the last one is gone. */
+  readonly onChange: () => void
 }
 
 export class ReleaseCheck {
+  /** The living members of another version. */
+  readonly others = new Set<string>()
+  /** The living members with full tags that have not answered yet. No seat votes meanwhile. */
+  readonly unchecked = new Set<string>()
   readonly #parts: ReleaseCheckParts
   readonly #alarm: Alarm
   readonly #asked = new Set<string>()
@@ -23,14 +37,36 @@ export class ReleaseCheck {
     this.#alarm = parts.clock.alarm(() => this.run())
   }
 
+  /** `isNew`: the member table has not shown this process as living before. */
+  memberChanged(member: MemberView, isNew: boolean): void {
+    const { name, version } = member
+    if (name === this.#parts.selfName) return
+    if (!member.hearsay || !isLiving(member)) this.#note(name, false)
+    else if (version !== Number(SHORT_VERSION)) this.#note(name, version !== OWN_VERSION)
+    else if (isNew) this.unchecked.add(name)
+  }
+
+  noteAnswer(name: string, version: number | undefined): void {
+    if (this.unchecked.has(name)) this.#note(name, version !== OWN_VERSION)
+  }
+
+  #note(name: string, isOther: boolean): void {
+    const wasMixed = this.others.size > 0
+    this.unchecked.delete(name)
+    if (isOther) this.others.add(name)
+    else this.others.delete(name)
+    if (wasMixed !== this.others.size > 0) this.#parts.onChange()
+  }
+
+  /** Asks the unchecked members. */
   run(): void {
-    const { ask, clock, unchecked } = this.#parts
-    for (const name of unchecked) {
+    const { ask, clock } = this.#parts
+    for (const name of this.unchecked) {
       if (this.#asked.has(name) || this.#isClosed) continue
       this.#asked.add(name)
       void ask(name).then(() => {
         this.#asked.delete(name)
-        if (unchecked.has(name) && !this.#isClosed) this.#alarm.set(clock.now() + PAUSE_MS)
+        if (this.unchecked.has(name) && !this.#isClosed) this.#alarm.set(clock.now() + PAUSE_MS)
       })
     }
   }

@@ -152,7 +152,7 @@ export function wantedSeats(parts: Known, vacated = 0): readonly string[] {
   const { acceptor, attendance, host } = parts
   const before = acceptor.term?.seats ?? []
   const staying = before.filter(attendance.mayLive).map(({ name }) => name)
-  const isFree = (name: string) => !staying.includes(name) && attendance.mayApply(name)
+  const isFree = (name: string) => !staying.includes(name)
   const applicants = {
     staying: staying.map((name) => applicantOf(parts, name)),
     others: [...host.roster.names].filter(isFree).map((name) => applicantOf(parts, name)),
@@ -168,7 +168,7 @@ export function wantedSeats(parts: Known, vacated = 0): readonly string[] {
 /** Deployments end the old members, so the youngest are most likely to stay. */
 function youngestBut({ attendance, host }: Known, asked: ReadonlySet<string>): readonly string[] {
   return [...host.roster.names]
-    .filter((name) => !asked.has(name) && attendance.mayApply(name))
+    .filter((name) => !asked.has(name))
     .sort((one, other) => attendance.bornMs(other) - attendance.bornMs(one))
     .slice(0, 2 * SEATS_MAX)
 }

@@ -36,7 +36,6 @@ export interface ReviewerParts extends ReviewParts {
   /** Sends the term to the members that should know it. */
   readonly spread: () => void
   readonly onChosen: (term: Term, polled: Iterable<string>) => void
-  readonly onReviewed: () => void
 }
 
 export class Reviewer {
@@ -237,7 +236,6 @@ export class Reviewer {
       this.#hasResigned ||=
         this.state === 'leaving' && (finding.kind === 'sound' || this.obstacle !== undefined)
     }
-    this.#parts.onReviewed()
     this.#plan()
     if (this.#isSeat && this.#rank === 0) this.#planUpkeep()
   }

@@ -11,7 +11,7 @@ export interface RollCallFacts {
   readonly allowsSplit: boolean
   /** Some member knows a term. Otherwise this is a cold start. */
   readonly hasTerm: boolean
-  /** Living members that have not answered, and those of a release without the council. */
+  /** Living members that have not answered, and those of another release. */
   readonly unheard: readonly string[]
   readonly outdated: readonly string[]
   /** Seats, and members that may have got a seat, which have neither answered nor ended. */
@@ -58,10 +58,9 @@ export function judgeRollCall(facts: RollCallFacts): Obstacle | undefined {
     : { kind: 'seeds', names: seeds.silent }
 }
 
-export function absenceOf(absent: readonly Absentee[], isListed: boolean): Obstacle {
+export function absenceOf(absent: readonly Absentee[], isComplete: boolean): Obstacle {
   const names = [...new Set(absent.map(({ name }) => name))]
   const addresses = [...new Set(absent.map(({ address }) => address))]
-  const isComplete = isListed && !absent.some(({ isOutdated }) => isOutdated)
   return { kind: 'absent', names, addresses, isComplete }
 }
 

@@ -19,6 +19,7 @@ import type { Attendance } from './attendance.ts'
 import type { Answers, Envoy } from './envoy.ts'
 import { DELISTED_MS, type Listed, type Listing } from './listing.ts'
 import type { Absentee } from './messages.ts'
+import type { ReleaseCheck } from './release-check.ts'
 import {
   judgeRollCall,
   type Obstacle,
@@ -41,6 +42,7 @@ export interface RollCallParts {
   readonly envoy: Envoy
   readonly listing: Listing
   readonly machine: Reads
+  readonly releases: Pick<ReleaseCheck, 'others'>
   readonly allowsSplit: boolean
   /** Whether `aloneAfterMs` is over: silent seeds then hold up no cold start. */
   readonly mayStartAlone: () => boolean
@@ -61,7 +63,7 @@ type Finding = 'reached' | 'vacant' | 'silent'
 
 /** `known` has the answers of the seats. Among many, a roll call that they show to be in vain asks no further member. */
 export async function callRoll(parts: RollCallParts, known: Answers): Promise<RollCallResult> {
-  const { attendance, envoy, host, listing } = parts
+  const { envoy, host, listing } = parts
   const isCold = openTerms(known.values()).length === 0
   const isSought = [...known.values()].some((answer) => answer.isSought)
   if (isCold && isSought) return { obstacle: { kind: 'starting' } }
@@ -75,9 +77,7 @@ export async function callRoll(parts: RollCallParts, known: Answers): Promise<Ro
   const members = [host.selfName, ...host.roster.names]
   const answers = await envoy.poll([...members, ...host.roster.leaves])
   await call.dial(answers)
-  const unheard = [...host.roster.names].filter(
-    (name) => !answers.has(name) && !attendance.outdated.has(name),
-  )
+  const unheard = [...host.roster.names].filter((name) => !answers.has(name))
   const obstacle = judgeRollCall(call.facts(answers, unheard))
   return obstacle ? { obstacle } : { answers, listed }
 }
@@ -144,7 +144,7 @@ class RollCall {
   }
 
   facts(answers: Answers, unheard: readonly string[]): RollCallFacts {
-    const { allowsSplit, attendance, host } = this.#parts
+    const { allowsSplit, attendance, host, releases } = this.#parts
     const all = [...answers.values()]
     const hasTerm = all.some(({ term }) => term !== undefined)
     const absent = this.#missing(answers).filter((one) => !this.#hasGone(one, answers))
@@ -162,7 +162,7 @@ class RollCall {
           ...[...absent.filter(isLate), ...returning].map(({ name }) => name),
         ]),
       ],
-      outdated: [...attendance.outdated],
+      outdated: [...releases.others],
       absent: absent.filter((one) => !isLate(one)),
       seeds: this.#seedFacts(answers, hasTerm),
       isSought: all.some(({ isSought }) => isSought) || this.#mayMeetOthers(),
@@ -195,9 +195,7 @@ class RollCall {
     const seats = seatsOf(answers).filter(
       (seat) => !isIn(answers)(seat) && !attendance.hasEnded(seat),
     )
-    const reported = [...answers.values()]
-      .flatMap(({ absent }) => absent)
-      .filter(({ isOutdated }) => isOutdated || !hasTerm)
+    const reported = hasTerm ? [] : [...answers.values()].flatMap(({ absent }) => absent)
     const silent = [...attendance.silent.filter((one) => !attendance.isExcused(one)), ...reported]
     return [
       ...seats,
@@ -215,8 +213,7 @@ class RollCall {
   /** A seat fences itself only if these seeds have listed it. Both sides may be dropped, so they must list one of ours. */
   #isDelisted(missing: Seat | Absentee): boolean {
     const { listing } = this.#parts
-    if ('process' in missing ? missing.listedBy !== listing.source : missing.isOutdated)
-      return false
+    if ('process' in missing && missing.listedBy !== listing.source) return false
     const isOurs = (address: string) => this.#listed?.targetByAddress.has(address)
     return listing.isDelisted(missing.address) && [...this.#present()].some(isOurs)
   }

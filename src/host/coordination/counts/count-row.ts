@@ -21,7 +21,7 @@ export interface CountRow extends Placed {
   ownId: string | undefined
   /** This member has changed the count since it was last sent. */
   isChanged: boolean
-  /** The limit of the last hit; 0 if its limiter did not tell it. Undefined for a hit of release 0.10.0. */
+  /** The limit of the last hit; 0 or undefined if its limiter did not tell it. */
   limit: number | undefined
   /** The process whose copy this is, as long as nothing else has changed it. */
   source: string | undefined

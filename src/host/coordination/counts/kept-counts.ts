@@ -191,9 +191,8 @@ export class KeptCounts {
     copies.send(wideKey, isUrgent)
   }
 
-  /** A member of 0.10.0 reads it as a count that has expired. */
   #writeEntry(entry: Entry): object {
-    return { key: '', leftMs: 0, shares: [], entry: writeEntry(entry, this.#host.clock.now()) }
+    return { entry: writeEntry(entry, this.#host.clock.now()) }
   }
 
   /** The sender gives an entry to all its owners. */

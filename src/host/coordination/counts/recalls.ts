@@ -171,9 +171,8 @@ export class Recalls {
   }
 }
 
-/** The limit of a count that no holder may pass hits of. A member of 0.10.0 tells no limit, so any count may be near it. */
-function nearLimitOf({ hits, limit }: CountRow): number | undefined {
-  if (limit === undefined) return hits > 0 ? Number.MAX_SAFE_INTEGER : undefined
+/** The limit of a count that no holder may pass hits of. */
+function nearLimitOf({ hits, limit = 0 }: CountRow): number | undefined {
   return limit >= SHARED_LIMIT_MIN && isNear(hits, limit) ? limit : undefined
 }
 

@@ -208,7 +208,7 @@ export class Shares {
   #partFrom(owner: string, now: Millis): number {
     const { host, kept } = this.#parts
     const keeper = kept.handOver.membership.keeperOf(owner)
-    if (owner === host.selfName || keeper?.isOutdated !== false) return 0
+    if (owner === host.selfName || keeper?.processId === undefined) return 0
     const known = this.#grantByOwner.get(owner)
     const holds = known?.keeper === keeper && known.askedMs >= kept.lastWakeMs(now)
     if (holds && now < known.retryMs) return known.part

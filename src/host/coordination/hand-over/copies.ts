@@ -47,7 +47,7 @@ export class Copies {
     const keysByOwner = new Map<string, string[]>()
     for (const key of this.#changed) {
       for (const owner of keepers.placement.owners(key, table.replicas)) {
-        if (owner === host.selfName || keepers.get(owner)?.isOutdated) continue
+        if (owner === host.selfName) continue
         if (!keysByOwner.has(owner)) keysByOwner.set(owner, [])
         keysByOwner.get(owner)?.push(key)
       }

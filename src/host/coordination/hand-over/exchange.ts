@@ -4,13 +4,9 @@
 import type { Millis } from '../../../core/index.ts'
 import { waitAtMost } from '../../base/async/waiting.ts'
 import { fieldsOf, listOf, textOf } from '../../base/fields.ts'
-import { reasonOf } from '../../network/links/errors.ts'
 import type { Keeper } from './keepers.ts'
 import type { Placed } from './placement.ts'
 import type { Table, TableHost } from './table.ts'
-
-/** Asks a member of 0.10.0 to send its status once it has the table of this name. It answers whether it has it already. */
-const AWAIT_REQUEST = 'hearsay:await-table'
 
 /** The most rows that travel in one message, and that are looked at in one iteration of the event loop. */
 export const BATCH_ROWS = 2000
@@ -84,27 +80,16 @@ async function exchangeOnce(
   table: Table<Placed>,
   { to, keys, timeoutMs, ownStatus }: Transfer,
 ): Promise<Status | undefined> {
-  const send = async (): Promise<Status> => {
+  try {
     const rows = keys.flatMap((key) => {
       const row = table.get(key)
       return row === undefined ? [] : [table.write(key, row, to)]
     })
     const { text } = await request(to, table.name, { rows, ...ownStatus }, { timeoutMs })
     return readStatus(JSON.parse(text))
+  } catch {
+    return roster.names.has(to) ? { keeper: { state: 'silent' } } : undefined
   }
-  const sendWithoutTable = async (): Promise<Status> => {
-    const { text } = await request(to, AWAIT_REQUEST, table.name, { timeoutMs })
-    return text === 'true' ? await send() : { keeper: { state: 'absent' } }
-  }
-  for (const way of [send, sendWithoutTable]) {
-    try {
-      return await way()
-    } catch (error) {
-      if (reasonOf(error) === 'no-listener') continue
-      return roster.names.has(to) ? { keeper: { state: 'silent' } } : undefined
-    }
-  }
-  return { keeper: { state: 'absent' } }
 }
 
 export function readRequest(text: string) {
@@ -115,10 +100,7 @@ export function readRequest(text: string) {
   return { status: readStatus(fields), isReport, awaitsReport, isForStandby, rows }
 }
 
-/**
- * A leaf keeps no rows, so it shows as another process that is leaving. So does a standby, which members
- * of 0.10.0 then leave out of their placement too.
- */
+/** A leaf keeps no rows, so it shows as another process that is leaving. */
 export function writeStatus(
   id: string,
   self: Readonly<Record<'isLeaf' | 'isLeaving' | 'isStandby', boolean>>,
@@ -126,8 +108,8 @@ export function writeStatus(
 ) {
   const { isLeaf, isLeaving, isStandby } = self
   return {
-    processId: isLeaf ? `${id} leaf` : isStandby ? `${id} standby` : id,
-    isLeaving: isLeaving || isLeaf || isStandby,
+    processId: isLeaf ? `${id} leaf` : id,
+    isLeaving: isLeaving || isLeaf,
     isStandby: isStandby && !isLeaving && !isLeaf,
     ...progress,
   }
@@ -137,7 +119,7 @@ function readStatus(value: unknown): Status {
   const { processId, isLeaving, isStandby, isSending, isReceiving, willReport } = fieldsOf(value)
   const state = isStandby === true ? 'standby' : isLeaving === true ? 'leaving' : 'keeps'
   return {
-    keeper: { state, processId: textOf(processId), isOutdated: isStandby === undefined },
+    keeper: { state, processId: textOf(processId) },
     isSending: isSending === true,
     isReceiving: isReceiving === true,
     willReport: willReport === true,

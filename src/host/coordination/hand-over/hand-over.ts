@@ -173,7 +173,7 @@ export class HandOver {
   // `leave()` waits until `isDone`, or until its time limit. Each row then has one of three outcomes:
   // - At least one owner has it, and passes it on to the others. All is well.
   // - Its owners have not answered. `isUnconfirmed` holds, and `leave()` reports unfinished work.
-  // - No member that stays has this table. The row is lost, and the table's `onUntaken` reports that.
+  // - Only leaves stay. The row is lost, and the table's `onUntaken` reports that.
 
   /** Begins to send all rows to members that stay. */
   leave(): void {
@@ -208,12 +208,11 @@ export class HandOver {
     this.arrivals.close()
   }
 
-  /** Reports the rows that are lost because all other members are leaves or absent. The last member reports none. */
+  /** Reports the rows that are lost because all other members are leaves. The last member reports none. */
   #reportUntaken(): void {
     const { roster, selfName } = this.#host
     if (!this.isDone || this.placement.size > 0) return
-    const lacking = [...roster.names].filter((name) => this.keepers.get(name)?.state === 'absent')
-    const members = lacking.length + [...roster.leaves].filter((name) => name !== selfName).length
+    const members = [...roster.leaves].filter((name) => name !== selfName).length
     const rows = members > 0 ? this.#table.keys().filter((key) => !isWide(key)).length : 0
     if (rows > 0) this.#table.onUntaken?.(rows, members)
   }

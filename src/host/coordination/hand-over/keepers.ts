@@ -6,13 +6,11 @@ import { Placement } from './placement.ts'
 /** One process of a member. It is replaced on each change, so another object means that it may lack rows. */
 export interface Keeper {
   /** membership.ts explains the states. */
-  readonly state: 'keeps' | 'standby' | 'leaving' | 'silent' | 'absent'
+  readonly state: 'keeps' | 'standby' | 'leaving' | 'silent'
   /** Undefined until the member has sent its status. */
   processId?: string | undefined
   /** It is in the member table, and has not been asked whether it has this table. */
   isPresumed?: boolean
-  /** It runs release 0.10.0, which sends each copy of a count back. */
-  isOutdated?: boolean | undefined
 }
 
 interface Shape {
@@ -83,8 +81,7 @@ export class Keepers {
 
   /** The number of members that do not use the table. */
   countUnused(): number {
-    const isUnused = ({ state }: Keeper) => state === 'absent' || state === 'standby'
-    return [...this.#keeperByName.values()].filter(isUnused).length
+    return this.#inState('standby').size
   }
 
   /** Makes each other owner count as one that may lack its rows. */
@@ -104,7 +101,6 @@ export class Keepers {
     if (known?.isPresumed && next?.state === 'keeps' && !next.isPresumed) {
       known.isPresumed = false
       known.processId = next.processId
-      known.isOutdated = next.isOutdated
       return true
     }
     if (known !== undefined && next !== undefined && isCovered(known, next)) return false

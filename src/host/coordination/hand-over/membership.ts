@@ -9,7 +9,6 @@
 //   keeps               sent its status              yes
 //   leaving             sent its status              no, and it sends its rows away
 //   standby             not used the table itself    only in place of missing keepers
-//   absent              no table, in release 0.10.0  no
 //   silent              not answered                 no, and it is asked again each second
 //
 // A table is *new* for a second or two after its node has joined. Any member may have rows for it then, so its
@@ -62,7 +61,7 @@ export class Membership {
     if (!this.#parts.self.isOpen || name === selfName) return
     if (roster.isFew || !roster.showsRestarts(name)) return this.askStatus(name)
     if (hasRestarted || this.keeperOf(name) === undefined) return this.#keepers.presume(name)
-    // A silent or absent member may have the table by now. For any other, the known state still holds.
+    // A silent member may answer by now. For any other, the known state still holds.
     if (this.#keepers.lacksStatus(name)) this.askStatus(name)
   }
 
@@ -88,7 +87,7 @@ export class Membership {
     const { self } = this.#parts
     // A leaving member sends all its rows to those that stay.
     if (state === 'leaving' && !self.isLeaving) self.arrivals.expect(name)
-    // A silent or absent member cannot be asked further. A standby sends what it has without a further question.
+    // A silent member cannot be asked further. A standby sends what it has without a further question.
     if (processId === undefined || state === 'standby') return
     // The question tells the member of this process, and goes on until its rows are here. Among many members, that is
     // needless if it has only confirmed the presumption: the placement is the same, so no rows move.

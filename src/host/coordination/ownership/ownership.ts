@@ -47,7 +47,7 @@ export class Ownership implements NodeOwnership {
     checkText('key', key)
     const group = groupOf(key)
     const counts = this.#absencesByGroup.has(group) ? this.#isOther : undefined
-    return this.#rendezvousOf(filter).first(this.#placeOf(key, group), counts)
+    return this.#rendezvousOf(filter).first(placeOf(group), counts)
   }
 
   readonly owners: NodeOwnership['owners'] = (key, count, filter) => {
@@ -55,7 +55,7 @@ export class Ownership implements NodeOwnership {
     const fits = (value: number) => Number.isSafeInteger(value) && value >= 1
     checkNumber('count', count, { fits, expected: 'a whole number from 1' })
     const [group, rendezvous] = [groupOf(key), this.#rendezvousOf(filter)]
-    const place = this.#placeOf(key, group)
+    const place = placeOf(group)
     if (!this.#absencesByGroup.has(group)) return rendezvous.nearest(place, count)
     return rendezvous
       .nearest(place, count + 1)
@@ -64,10 +64,6 @@ export class Ownership implements NodeOwnership {
   }
 
   readonly #isOther = (name: string): boolean => name !== this.#parts.selfName
-
-  #placeOf(key: string, group: number): string {
-    return this.#parts.providers.leases.areGranted() ? placeOf(group) : key
-  }
 
   readonly onOwner: NodeOwnership['onOwner'] = (key, listener, filter) => {
     checkFunction('listener', listener)

@@ -17,7 +17,7 @@ import { mergedSkips, type Skips } from './skips.ts'
 export interface Run extends Pick<JobRun, 'member' | 'plannedMs' | 'result'> {
   /** The count of starts in the note, by which a report of its loss finds it. Two runs may have read the same count. */
   readonly attempt: number
-  /** The token of its key, which no other run has. A report of a loss lacks it, and a member of 0.10.0 drops it. */
+  /** The token of its key, which no other run has. A report of a loss lacks it. */
   readonly token?: number | undefined
   /** What its planned time depends on, if members may differ in that (adapters/once/ticks.ts). */
   readonly basis?: string | undefined

@@ -1,7 +1,6 @@
 // Writes and reads the record of a job as JSON, with durations in place of times.
 //
 // The field `runs` has the four runs that a history shows, and `earlier` has the others.
-// A member of 0.10.0 keeps a started run that another has overtaken only if it has the flag `reportsEnd`.
 
 import { DATE_MS_MAX } from '../../../core/base/limits.ts'
 import type { Millis } from '../../../core/index.ts'
@@ -24,11 +23,7 @@ const BASIS_LENGTH_MAX = 32
 export function writeRecord(record: JobRecord, nowMs: Millis): object {
   const { job, sinceMs, untilMs, isRecurring, skips } = record
   const ageOf = (ms: Millis) => Math.max(0, Math.floor(nowMs - ms))
-  const write = ({ startMs, ...run }: Run) => ({
-    ageMs: ageOf(startMs),
-    ...run,
-    reportsEnd: run.result === 'started' || undefined,
-  })
+  const write = ({ startMs, ...run }: Run) => ({ ageMs: ageOf(startMs), ...run })
   const shown = shownOf(record.runs)
   const earlier = record.runs
     .filter((run) => !shown.includes(run))

@@ -97,7 +97,6 @@ export class Asker implements RequestEvents {
 
   #keyOf(to: string | RequestTarget): ShardKey | undefined {
     if (typeof to === 'string' || to.key === undefined) return undefined
-    if (!this.#providers.leases.areGranted()) return undefined
     const { low, high } = hashOf(to.key)
     return { low, high, tags: sortedTags(to.tags) }
   }
@@ -329,5 +328,5 @@ export class Asker implements RequestEvents {
 /** Whether a request that did not arrive goes to another member. Overload does not move a key. */
 function movesOn({ key, target }: OpenRequest, reason: string | undefined): boolean {
   if (typeof target === 'string' || reason === 'HEARSAY_TOO_LARGE') return false
-  return reason !== 'HEARSAY_QUEUE_FULL' || (key ?? target.key) === undefined
+  return reason !== 'HEARSAY_QUEUE_FULL' || key === undefined
 }

@@ -85,7 +85,7 @@ interface Registered {
 }
 
 const NEEDS_KEY =
-  'its handler has the option inTurn, and this request has no key; send it with request({ key }), once no member runs release 0.10.0'
+  'its handler has the option inTurn, and this request has no key; send it with request({ key })'
 const NOWHERE: ReturnPath = { send: () => {} }
 
 export class Handlers {

@@ -59,8 +59,6 @@ interface Group {
 
 /** What requests need to know of the leases of shard keys. */
 export interface KeyLeases {
-  /** False beside a member of 0.10.0. Each key then has an owner of its own and no lease, as that member expects. */
-  readonly areGranted: () => boolean
   /** Why none can be granted now, with the next step. */
   readonly problem: () => string | undefined
   /** The longest time for which a silent owner keeps its keys. */
@@ -68,7 +66,7 @@ export interface KeyLeases {
 }
 
 export class Providers {
-  leases: KeyLeases = { areGranted: () => true, problem: () => undefined, leaseMs: 0 }
+  leases: KeyLeases = { problem: () => undefined, leaseMs: 0 }
   /** Set once the application has asked for owners among them. */
   onChange: ((member: string) => void) | undefined
   readonly #parts: ProvidersParts
@@ -165,15 +163,15 @@ export class Providers {
     return [member, selfName].every((name) => memberView(name)?.isLeaf === true)
   }
 
-  /** The next member to ask; undefined if there is none besides those that were tried. */
+  /** The next member to ask for a request without a key; undefined if there is none besides those that were tried. */
   choose(
     name: string,
-    { key, tags }: RequestTarget,
+    { tags }: RequestTarget,
     tried: Iterable<string> = NONE,
     deadlineMs?: Millis,
   ): Choice | undefined {
     const group = this.#groupOf(name, tags)
-    const avoided = this.#parts.avoided(key !== undefined)
+    const avoided = this.#parts.avoided(false)
     const { clock, paths } = this.#parts
     const isPrompt = (member: string) =>
       !paths.isLate(member) &&
@@ -185,10 +183,9 @@ export class Providers {
         deadlineMs,
       )
     const skipped = avoided.length === 0 ? tried : [...tried, ...avoided]
-    const choice = chooseIn(group, key, skipped, isPrompt)
+    const choice = chooseIn(group, skipped, isPrompt)
     if (choice !== undefined) return choice
-    const member =
-      this.#lastResort(name, tags, tried) ?? chooseIn(group, key, tried, isPrompt)?.member
+    const member = this.#lastResort(name, tags, tried) ?? chooseIn(group, tried, isPrompt)?.member
     return member === undefined ? undefined : { member, hasNext: false }
   }
 
@@ -261,21 +258,17 @@ function testFor(name: string): (view: MemberView) => boolean {
 
 function chooseIn(
   group: Group,
-  key: string | undefined,
   skipped: Iterable<string>,
   isPrompt: (member: string) => boolean,
 ): Choice | undefined {
-  const { reachable, rendezvous, views } = group
+  const { reachable, times } = group
   const closed = skipped === NONE ? NONE : new Set([...skipped].filter((one) => reachable.has(one)))
   const openCount = reachable.size - closed.size
   const isOpen = (member: string) => reachable.has(member) && !closed.has(member)
   const member =
-    key === undefined
-      ? (nextRoundRobin(group, 'alive', (one) => isOpen(one) && isPrompt(one)) ??
-        nextRoundRobin(group, 'alive', isOpen) ??
-        nextRoundRobin(group, 'suspect', isOpen))
-      : rendezvous.nearest(key, 1 + views.length - openCount).find(isOpen)
-  const times = key === undefined ? group.times : undefined
+    nextRoundRobin(group, 'alive', (one) => isOpen(one) && isPrompt(one)) ??
+    nextRoundRobin(group, 'alive', isOpen) ??
+    nextRoundRobin(group, 'suspect', isOpen)
   return member === undefined ? undefined : { member, hasNext: openCount > 1, times }
 }
 

@@ -17,6 +17,7 @@ const term = { ...termOf(1, ''), seats: [{ ...seatOf('a'), listedBy: 'name' }, s
 const answer: Answer = {
   term,
   attempts: [termOf(2, 'b')],
+  protocol: 17,
   process: 'a',
   ageMs: 1.5,
   promised: ballot(2),

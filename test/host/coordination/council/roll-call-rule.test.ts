@@ -45,7 +45,7 @@ describe.each([true, false])('with a known term (%s), a roll call', (hasTerm) =>
     expect(judge({ hasTerm, seeds })).toEqual({ kind: 'seeds', names: ['c:1'] })
   })
 
-  test('names a member of 0.10.0 before any other obstacle', () => {
+  test('names a member of another release before any other obstacle', () => {
     expect(judge({ hasTerm, absent, outdated: ['old'] })).toEqual({
       kind: 'outdated',
       names: ['old'],

@@ -46,11 +46,6 @@ export interface AttemptOptions {
 /** After `won`, the seats keep the key at least until the time of the run's bid. */
 export type Outcome = { readonly kind: 'won'; readonly run: Run } | Miss
 
-/** Members of 0.10.0 may run a job meanwhile, and their finished keys never reach the council. So it must not wait for their end. */
-export function mayRunElsewhere({ kind }: Call, council: RunParts['council']): boolean {
-  return (kind === 'once' || kind === 'claim') && council.cause?.kind === 'outdated'
-}
-
 export class Attempt {
   readonly #parts: AttemptParts
   readonly #wait: CallWait
@@ -142,7 +137,6 @@ export class Attempt {
     if (verdict.kind === 'lost')
       return this.#isLossFinal(verdict) ? { kind: 'lost', claim: verdict.to } : undefined
     const { council } = this.#parts
-    if (mayRunElsewhere(call, council)) return this.#missOf(verdict)
     if (verdict.kind !== 'too-few') return undefined
     const voters = host.roster.isLeafAmongOthers
       ? host.roster.names.size

@@ -15,7 +15,7 @@ import type { Counter, VoterClient } from '../protocol/voter-client.ts'
 export interface BallotParts {
   readonly host: Pick<TableHost, 'paths' | 'roster'>
   readonly client: Pick<VoterClient, 'send'>
-  readonly council: Pick<Council, 'doubt' | 'seatsFor' | 'term'>
+  readonly council: Pick<Council, 'doubt' | 'isMixed' | 'seatsFor' | 'term'>
   readonly traces: Pick<Traces, 'rowsOf'>
 }
 
@@ -190,6 +190,7 @@ class Ballot implements Counter {
   }
 
   #hasQuorum(has: (name: string) => boolean): boolean {
+    if (this.#isGrant && this.#parts.council.isMixed) return false
     return this.#term !== undefined && isQuorum(this.#term, ({ name }) => has(name))
   }
 

@@ -33,7 +33,7 @@ import type { Trace, Traces } from '../protocol/traces.ts'
 import { VoterClient } from '../protocol/voter-client.ts'
 import type { Lifeline } from '../trustees/lifeline.ts'
 import type { Voter } from '../voter/voter.ts'
-import { Attempt, type AttemptOptions, type AttemptParts, mayRunElsewhere } from './attempt.ts'
+import { Attempt, type AttemptOptions, type AttemptParts } from './attempt.ts'
 import { type Call, titleOf } from './call.ts'
 import { CallWait } from './call-wait.ts'
 import { EarlierHolders } from './earlier-holders.ts'
@@ -245,7 +245,6 @@ export class Leases implements AttemptParts {
         if (taken instanceof Lease) return taken
         if (taken.kind === 'lost' && taken.claim && isFinished(taken.claim))
           return await this.#follow(wait, taken.claim)
-        if (taken.kind !== 'lost' && mayRunElsewhere(call, this.council)) throw errorOf(call, taken)
         // The next turn may come at once, before the timer of its wait.
         const { timeoutMs, wholeMs } = wait.rest()
         if (delay !== undefined && timeoutMs === 0) throw timedOut(call, delayOf(taken), wholeMs)
