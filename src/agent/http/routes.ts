@@ -15,7 +15,7 @@ const EVENTS = `| kind | further fields |
 | \`member-join\` | \`member\`, \`rejoin\` |
 | \`member-update\`, \`member-leave\`, \`member-forget\` | \`member\` |
 | \`member-suspect\`, \`member-refuted\` (a false alarm, or a quick restart), \`member-failed\` | \`member\`, \`why\` as in \`/v1/members/:name/why\` |
-| \`user\` | \`id\`, \`name\`, \`from\`, \`author\` (missing if a Serf agent or an outdated member sent it), \`sizeBytes\`, \`text\`, \`payloadBase64\`. Above 1 MiB, the last two are null. |
+| \`user\` | \`id\`, \`name\`, \`from\`, \`author\` (missing if a Serf agent sent it), \`sizeBytes\`, \`text\`, \`payloadBase64\`. Above 1 MiB, the last two are null. |
 | \`clock-skew\` | \`node\`, \`aheadMs\`: its clock is ahead. Its writes to shared maps are delayed, and from a day on all its writes are rejected. |
 | \`state-silent\` | \`node\`, \`phi\`, \`silentMs\`: the member is alive, but has sent no heartbeat of replicated state for long. Needs \`stateBeat\`. |
 | \`evicted\` | \`node\`, \`generation\`, \`by\`, \`reason\`: an absent member no longer counts for majorities and tombstones. [Reasons](api/node.md#evictionreason) |

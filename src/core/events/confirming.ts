@@ -3,18 +3,13 @@
 // the author sends nothing more, and no single member can delay it.
 //
 // Without a receipt in time, the author sends the events to random members, first in packets and then by
-// TCP, which also passes a path that drops large packets. Members before `RECEIPTS_VERSION` send no
-// receipts, so it asks them for its own events: a copy that comes back is proof as well.
+// TCP, which also passes a path that drops large packets.
 //
-// A wait ends once: with such proof, when no member is left that could give it, or at its time limit.
+// A wait ends once: with a receipt, when no member is left that could give it, or at its time limit.
 
 import type { CommandId, EventAcks, EventId, Millis, Outcome } from '../contract/io.ts'
-import { RECEIPTS_VERSION } from '../contract/meta.ts'
 import { done, setTimer } from '../kernel/port/parts.ts'
-import { sendBytes } from '../kernel/port/questions.ts'
-import type { Member } from '../kernel/swim/member.ts'
-import { encodeRequest } from '../wire/event-messages.ts'
-import { canRepair, eventRoom } from './event-digests.ts'
+import { canRepair } from './event-digests.ts'
 import type { EventParts } from './event-parts.ts'
 import { sendRepair } from './event-repairs.ts'
 import { neighboursOf, noteHeld } from './holding-receipts.ts'
@@ -23,7 +18,7 @@ import { NumberSet } from './log/number-set.ts'
 /** The time for a receipt, beside the round trip and the delays of a busy node. */
 const RECEIPT_MS = 250
 const RTT_MS_MAX = 1000
-/** The time until members that send no receipts are asked. */
+/** The time until random members are asked, if this node has no neighbour. */
 const SPREAD_MS = 1
 const MEMBERS_ASKED = 2
 const RANGES_MAX = 8
@@ -42,8 +37,7 @@ export function awaitReceipt(parts: EventParts, id: CommandId, event: EventId, a
   const untilMs = now + acks.timeoutMs
   events.unconfirmed.add({ id, event, seq: events.broadcasts?.last ?? 0, sinceMs: now, untilMs })
   if (events.unconfirmed.size > 1) return
-  const sendsReceipts = ({ version }: Member) => version >= RECEIPTS_VERSION
-  expectCheck(parts, now + (neighboursOf(parts).some(sendsReceipts) ? RECEIPT_MS : SPREAD_MS))
+  expectCheck(parts, now + (neighboursOf(parts).length > 0 ? RECEIPT_MS : SPREAD_MS))
 }
 
 /** Completes the broadcasts that no member can confirm. Beside other programs, they must have been sent. */
@@ -69,8 +63,7 @@ function check(parts: EventParts): void {
   const near = neighboursOf(parts)
   const rttMs = Math.max(0, ...near.map((one) => one.rttMs ?? 0))
   const patienceMs = RECEIPT_MS + Math.min(rttMs, RTT_MS_MAX) + parts.awareness.graceMs(now)
-  const hasReceipts = near.some(({ version }) => version >= RECEIPTS_VERSION)
-  const dueMs = unconfirmed.waitsSinceMs + (hasReceipts ? patienceMs : SPREAD_MS)
+  const dueMs = unconfirmed.waitsSinceMs + (near.length > 0 ? patienceMs : SPREAD_MS)
   if (now < dueMs) return expectCheck(parts, dueMs)
   askMembers(parts)
   expectCheck(parts, now + patienceMs)
@@ -88,10 +81,6 @@ function askMembers(parts: EventParts): void {
   if (missing.length === 0) return
   const items = [{ author, generation, withinMs: Number.MAX_SAFE_INTEGER, missing }]
   const byTcp = unconfirmed.tries++ > 0
-  const request = encodeRequest(items, eventRoom(parts), { byTcp })
   const chosen = members.pick(MEMBERS_ASKED, (one) => canRepair(parts, one))
-  for (const member of chosen) {
-    sendRepair(parts, { items, ...(byTcp && { byTcp }) }, member)
-    if (request && member.version < RECEIPTS_VERSION) sendBytes(parts, member, request)
-  }
+  for (const member of chosen) sendRepair(parts, { items, ...(byTcp && { byTcp }) }, member)
 }

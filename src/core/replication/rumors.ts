@@ -5,7 +5,6 @@
 // A received delta is news or an echo. Invariant: outside the tree, only news is passed on, so copies that
 // cross do not multiply. An echo confirms that its sender has the delta.
 
-import { RECEIPTS_VERSION } from '../contract/meta.ts'
 import type { Member } from '../kernel/swim/member.ts'
 import { compare, recordOf } from '../state/digest.ts'
 import { sixteenthBit } from '../state/feed-hash.ts'
@@ -13,7 +12,6 @@ import { feedKeyOf, SHARED_CHANNEL } from '../state/feed-id.ts'
 import { bytesOf, type StateRumorItem } from '../state/rumor-pool.ts'
 import { encodeRumor, LAST_LEVEL, type StateRumor } from '../wire/state-messages.ts'
 import type { Delta } from '../wire/state-parts.ts'
-import { acknowledge } from './acknowledgements.ts'
 import { applyDelta } from './deltas.ts'
 import { findPartner, isSharing, partnerTest, ringNeighbours } from './partners.ts'
 import { startPull } from './pulls.ts'
@@ -126,7 +124,6 @@ function answerWriter(
 ): Member | undefined {
   const writer = asks || asksReceiver ? findPartner(parts, deltas[0]?.name ?? '') : undefined
   if (writer === undefined || !parts.members.canReach(writer)) return undefined
-  if (writer.version < RECEIPTS_VERSION) return void acknowledge(parts, writer)
   sendReceipts(parts, writer, new Set(feeds))
   return writer
 }

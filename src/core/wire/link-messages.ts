@@ -15,9 +15,8 @@ const TYPE = { hello: 12, welcome: 13 } as const
 
 /** The most refusals that a greeting repeats. */
 export const REFUSALS_MAX = 256
-/** Added to the send time for `readsMarks`, and for `readsEarlyReceipts`. */
-const READS_FLAGS = 2 ** 32
-const READS_EARLY_RECEIPTS = 2 ** 33
+/** Readers ignore the higher bits of the send time. Release 0.11.0 sets two of them. */
+const SEND_TIMES = 2 ** 32
 
 /** The first message of each side of a link: a stream that stays open for messages of applications. */
 export interface Greeting {
@@ -40,12 +39,8 @@ export interface Greeting {
   readonly taken: number
   /** Numbers of the last messages among them that were refused, plus 2⁴⁷ for invalid ones, or 2⁴⁶ for expired ones. */
   readonly refused: readonly number[]
-  /** The sender's monotonic clock in milliseconds, modulo 2³². A sender that lacks our meta may leave it out. */
-  readonly stamp?: number | undefined
-  /** The sender reads the flags for unawaited and for shared frames. It travels only with a send time. */
-  readonly readsMarks?: boolean | undefined
-  /** The sender reads receipts for messages that have overtaken others. It travels only with a send time. */
-  readonly readsEarlyReceipts?: boolean | undefined
+  /** The sender's monotonic clock in milliseconds, modulo 2³². */
+  readonly stamp: number
 }
 
 /** One greeting, E7 first. */
@@ -61,10 +56,7 @@ export function encodeGreeting(greeting: Greeting): Uint8Array {
   const refused = greeting.refused.slice(-REFUSALS_MAX)
   writeVarint(writer, refused.length)
   for (const number of refused) writeVarint(writer, number)
-  const flags =
-    (greeting.readsMarks ? READS_FLAGS : 0) +
-    (greeting.readsEarlyReceipts ? READS_EARLY_RECEIPTS : 0)
-  if (greeting.stamp !== undefined) writeVarint(writer, greeting.stamp + flags)
+  writeVarint(writer, greeting.stamp)
   return endFrame(writer)
 }
 
@@ -94,18 +86,7 @@ function readGreeting(reader: ByteReader, kind: Greeting['kind']): Greeting {
     of: readVarint(reader),
     taken: readVarint(reader),
     refused: readNumbers(reader),
-    ...(reader.left > 0 && readSendTime(reader)),
-  }
-}
-
-/** Higher bits are left to later releases. */
-function readSendTime(reader: ByteReader): Partial<Greeting> {
-  const value = readVarint(reader)
-  const has = (flag: number) => Math.floor(value / flag) % 2 === 1
-  return {
-    stamp: value % READS_FLAGS,
-    ...(has(READS_FLAGS) && { readsMarks: true }),
-    ...(has(READS_EARLY_RECEIPTS) && { readsEarlyReceipts: true }),
+    stamp: readVarint(reader) % SEND_TIMES,
   }
 }
 

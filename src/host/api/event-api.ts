@@ -125,7 +125,7 @@ export type NodeEvent =
       readonly id: string
       /** The member that passed it on to this node; empty for events of this node. */
       readonly from: string
-      /** The member that sent it; undefined if a Serf agent or an outdated member sent it. */
+      /** The member that sent it; undefined if a Serf agent sent it. */
       readonly author?: string | undefined
     }
   /**

@@ -69,7 +69,7 @@ export interface KeyOptions extends KeyWaiting {
 export interface KeyGaps {
   /** Living members that did not answer. */
   readonly silent: readonly string[]
-  /** Living members that cannot answer: outdated ones, and other memberlist programs. */
+  /** Living members that cannot answer: other memberlist programs. */
   readonly cannotSay: readonly string[]
   /** Members that refused, each with the reason. */
   readonly refused: readonly { readonly name: string; readonly reason: string }[]

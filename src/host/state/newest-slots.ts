@@ -140,7 +140,7 @@ export class NewestSlots {
     return [...after, ...names].slice(0, ASKED_MAX)
   }
 
-  /** A member without a link, or one of 0.10.0, can still compare its whole store. */
+  /** A member without a link can still compare its whole store. */
   async #ask(name: string, places: readonly SlotPlace[], rest: () => Waiting, onSlow: () => void) {
     const { catchUp, links, request } = this.#parts
     try {

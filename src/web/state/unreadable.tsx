@@ -5,7 +5,7 @@ import { Table } from '../activity/table.tsx'
 import { stateLink } from './links.ts'
 
 export function Unreadable({ survey }: { readonly survey: Survey }) {
-  const all = survey.members.flatMap(({ member, unreadable = [] }) =>
+  const all = survey.members.flatMap(({ member, unreadable }) =>
     unreadable.map((value) => ({ member, ...value })),
   )
   if (all.length === 0) return null

@@ -98,11 +98,11 @@ test('any bytes in a shared frame end the stream without an exception', async ()
   )
 })
 
-test('a greeting says whether its sender reads marks, and keeps its stamp', () => {
+test('a greeting keeps its send time, without the higher bits', () => {
   const hello = {
     ...({ kind: 'hello', from: 'a', to: 'b', nonce: new Uint8Array(12) } as const),
     ...{ answers: new Uint8Array(0), session: 1, of: 0, taken: 0, refused: [], stamp: 2 ** 32 - 1 },
   }
-  for (const greeting of [hello, { readsMarks: true, ...hello }])
-    expect(decodeGreeting(encodeGreeting(greeting))).toEqual(greeting)
+  for (const stamp of [hello.stamp, hello.stamp + 3 * 2 ** 32])
+    expect(decodeGreeting(encodeGreeting({ ...hello, stamp }))).toEqual(hello)
 })

@@ -129,8 +129,7 @@ export class Separation implements Part {
   #markIfFirst(): void {
     const { commands, machine, selfName } = this.#parts
     const living = machine.memberViews().filter(isLiving)
-    const version = living.find(({ name }) => name === selfName)?.version ?? 0
-    const isBefore = (view: MemberView) => view.name < selfName && view.version >= version
+    const isBefore = (view: MemberView) => view.hearsay && view.name < selfName
     if (!living.some((view) => hasMark(view) || isBefore(view)))
       commands.tell({ kind: 'add-marks', marks: MARK.history })
   }

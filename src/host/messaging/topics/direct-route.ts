@@ -17,16 +17,12 @@ import type { LargeMessages } from '../large-events/large-messages.ts'
 import type { Outbound } from '../messages/backlogs.ts'
 import type { Sender } from '../messages/sender.ts'
 import type { MessageWarnings } from '../messages/warnings.ts'
-import { singlesOf } from './burst.ts'
 import type { Detour } from './detour.ts'
 import type { Peer } from './peer.ts'
 import type { Peers } from './peers.ts'
 import type { Publication } from './publish-log.ts'
 import { filterOfTopics, hintsAt } from './topic-hints.ts'
 import type { Witnesses } from './witnesses.ts'
-
-/** Members read bursts from this version on. */
-const BURSTS_VERSION = 16
 
 /** After this time, a joining member learns from its seed that this node wants lists. */
 const SPREAD_MS = 400
@@ -95,14 +91,6 @@ export class DirectRoute {
     if (!peer.maySubscribe(publication.topic)) return settle.resolve(false)
     const { message } = publication
     if (message.shorten !== undefined) peer.announce(publication.topic)
-    const isReadable =
-      message.count === undefined ||
-      (this.#parts.memberView(peer.name)?.version ?? 0) >= BURSTS_VERSION
-    if (isReadable) return this.#pass(peer, publication, message, settle)
-    for (const single of singlesOf(message)) this.#pass(peer, publication, single, settle)
-  }
-
-  #pass(peer: Peer, publication: Publication, message: Outbound, settle: Settle<boolean>): void {
     publication.copy?.retain()
     publication.holders++
     if (settle === IGNORED) this.countUnawaited(publication, 1)

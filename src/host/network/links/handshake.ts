@@ -216,8 +216,6 @@ export class Handshake {
       taken: theirId === 0 ? remembersMs() : taken,
       refused,
       stamp: sendTimeOf(clock.now()),
-      readsMarks: true,
-      readsEarlyReceipts: true,
     }
     return { kind, from: selfName, to: name, nonce, answers: new Uint8Array(0), ...progress }
   }

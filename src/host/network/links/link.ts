@@ -13,7 +13,7 @@ import { IGNORED } from '../../base/async/waiting.ts'
 import type { Alarm } from '../../base/clock.ts'
 import { NEVER } from '../../base/deadline.ts'
 import type { Connection } from './connection.ts'
-import { notTaken, REASON_TEXT, reasonOf, UNEXPECTED_TEXT } from './errors.ts'
+import { notTaken, REASON_TEXT, UNEXPECTED_TEXT } from './errors.ts'
 import { Flusher } from './flusher.ts'
 import { type Agreed, Handshake } from './handshake.ts'
 import { Inbox } from './inbox.ts'
@@ -125,10 +125,10 @@ export class Link {
   #queueMarks(): void {
     const { session } = this
     const marks = this.#parts.user.markMessage()
-    if (marks === undefined || marks === session.marks || session.marks === 'refused') return
+    if (marks === undefined || marks === session.marks) return
     session.marks = marks
-    const reject = (error: unknown) => {
-      session.marks = reasonOf(error) === 'no-listener' ? 'refused' : undefined
+    const reject = () => {
+      session.marks = undefined
     }
     this.#queue.add(marks, { isUnawaited: true, resolve: IGNORED.resolve, reject }, 'member')
   }
@@ -274,7 +274,7 @@ export class Link {
     else if (this.session.theirId !== 0) this.#replaceSession(agreed)
     this.#queue.beginStream()
     this.session.theirId = greeting.session
-    if (greeting.stamp !== undefined) this.session.clock.note(greeting.stamp, connection.heardMs)
+    this.session.clock.note(greeting.stamp, connection.heardMs)
     this.#address = addressOf(this.name)
     this.#wallOffsetMs = clock.wallOffset()
     // The earlier stream may have brought more messages since our greeting.

@@ -31,8 +31,8 @@ export class Session {
   /** The verdicts on urgent messages beyond `taken`, by their numbers. */
   readonly takenEarly = new Map<number, Verdict>()
   readonly clock = new PeerClock()
-  /** The last write marks that this node has sent. A member of 0.10.0 refuses them, and gets no more. */
-  marks: Parcel | 'refused' | undefined
+  /** The last write marks that this node has sent. */
+  marks: Parcel | undefined
   end: SessionEnd | undefined
   readonly #send: Send
 

@@ -112,7 +112,7 @@ export class LeafTunnels {
   /** Whether an older tunnel belongs to another process than the later one, and has answered recently. */
   #mayStillRun(older: Tunnel, { processId }: Leaf, later: Leaf): boolean {
     const { clock, tickMs } = this.#parts
-    if (processId === 0 || later.processId === 0 || processId === later.processId) return false
+    if (processId === later.processId) return false
     const sinceMs = Math.min(older.pingedMs ?? Infinity, older.unansweredSinceMs ?? Infinity)
     return older.state === 'open' && clock.now() - sinceMs < tickMs
   }

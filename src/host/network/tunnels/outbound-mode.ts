@@ -39,7 +39,7 @@ export class OutboundMode {
   isOn: boolean
   readonly #parts: OutboundModeParts
   readonly #alarm: Alarm
-  /** Random, and never 0, which a member of 0.10.0 takes for a leaf that cannot move. */
+  /** Random, so that a relay can tell a leaf that has moved from another process. */
   readonly #processId: number
   /** The silent tunnel that each spare may replace. */
   readonly #spares = new Map<Tunnel, Tunnel>()

@@ -65,16 +65,6 @@ test('workers that only dial out confirm events, and get theirs confirmed', asyn
   }
 })
 
-test('a member that sends no receipts confirms an event by sending it back', async () => {
-  // Tags that fill the meta announce an early version.
-  const tags = { full: 'x'.repeat(494) }
-  const [cluster, received] = await settled(2, { tags })
-  await using _ = cluster
-  expect(await tookMs(cluster, 5, 10)).toBeLessThan(200)
-  await cluster.run(100)
-  expect(received).toHaveLength(5)
-})
-
 test('a large event rejects if no member can fetch it', async () => {
   const [cluster] = await settled(2, { logger: false })
   await using _ = cluster
