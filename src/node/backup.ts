@@ -1,7 +1,7 @@
 // Writes a backup of a data folder, and salvages a damaged one. Both results are a single snapshot, so a cut copy is noticed.
 
-import { realpath } from 'node:fs/promises'
-import { join, resolve } from 'node:path'
+import { lstat, realpath } from 'node:fs/promises'
+import { join } from 'node:path'
 import { type DiskOwner, readPastDamage, recover, salvage } from '../core/index.ts'
 import { type StateFile, summarizeBackup } from './data-folder.ts'
 import { DiskFile, writeWhole } from './disk-file.ts'
@@ -24,9 +24,21 @@ export async function backUp(folder: string, path: string, wallMs: number): Prom
   if (read === undefined)
     throw dataError('unusable', `${source} does not exist; name the data folder of a member`)
   if (read.isDamaged) throw damagedFile(read).error
-  if (resolve(path) === resolve(source))
-    throw dataError('unusable', `${path} is the state file itself; name another file`)
+  await checkTarget(path, source)
   return await replace(path, read.book.file(wallMs, read.rows.at(wallMs)))
+}
+
+/** A backup is moved into place, which would turn a pipe, link or device into a plain file. */
+async function checkTarget(path: string, source: string): Promise<void> {
+  const found = await lstat(path).catch(() => undefined)
+  if (found === undefined) return
+  if (!found.isFile())
+    throw dataError(
+      'unusable',
+      `${path} is a link, pipe, device or folder; write the backup to a plain file, and pass that on`,
+    )
+  if ((await realpath(path)) === (await realpath(source)))
+    throw dataError('unusable', `${path} is the state file itself; name another file`)
 }
 
 /** `owner` stands in for a damaged header. */

@@ -1,6 +1,16 @@
 // What the checks, a start and `hearsay data` say about a state file that was damaged or cut.
 
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { execFileSync } from 'node:child_process'
+import {
+  lstatSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest'
@@ -9,6 +19,7 @@ import type { Node, NodeOptions } from '../../src/index.ts'
 import { FakeWorld } from '../agent/support/fake-world.ts'
 import { partsOf, Terminal } from '../agent/support/terminal.ts'
 import { loggerInto } from '../host/fake-node.ts'
+import { HAS_SPECIAL_FILES } from '../systems.ts'
 import { create } from './fast-nodes.ts'
 import { CHANGES, stateFileOf } from './state-files.ts'
 
@@ -176,6 +187,17 @@ describe('hearsay data', () => {
     writeFileSync(path, edited())
     expect((await hearsay('data', 'backup', backup, '--data-dir', folder)).exit).toBe(1)
     expect(readFileSync(backup)).toEqual(whole)
+  })
+
+  test.runIf(HAS_SPECIAL_FILES).each([
+    ['a pipe', (target: string) => execFileSync('mkfifo', [target])],
+    ['a link', (target: string) => symlinkSync(join(folder, 'elsewhere'), target)],
+  ])('backup refuses %s, and leaves it as it is', async (_, make) => {
+    const target = join(folder, 'target')
+    writeFileSync(path, live)
+    make(target)
+    expect((await hearsay('data', 'backup', target, '--data-dir', folder)).exit).toBe(1)
+    expect(lstatSync(target).isFile()).toBe(false)
   })
 
   test('a backup restores the values and the finished keys', async () => {

@@ -10,6 +10,7 @@ import {
   constants,
   fstatSync,
   fsyncSync,
+  lstatSync,
   openSync,
   renameSync,
   rmSync,
@@ -108,6 +109,9 @@ export function rewriteSecretFile(path: string, text: string): void {
 }
 
 function writeWhole(path: string, text: string, dress: (temporary: string) => void): void {
+  // The move below would put a plain file in its place.
+  if (lstatSync(path, { throwIfNoEntry: false })?.isFile() === false)
+    throw new CommandError(exits.usage, `${path} is not a regular file`, 'name a plain file')
   const temporary = `${path}.${nodeCrypto().randomBytes(6).toString('hex')}`
   const file = openSync(temporary, NEW_FILE, 0o600)
   try {
