@@ -1,5 +1,6 @@
 // Finds keys and tokens in the text of a user, so that no message quotes them.
 
+import { withoutPasswords } from '../core/base/passwords.ts'
 import { isHexKey } from '../host/base/key-text.ts'
 
 export { type KeyReading, readKeyText } from '../host/base/key-text.ts'
@@ -9,9 +10,9 @@ const RUN = /[\w+/-]{16,}={0,2}/g
 /** Random text changes so often between letters and digits; names and paths change less often. */
 const CHANGES_SHARE = 0.4
 
-/** Replaces everything that looks like a key or token, for messages that quote a user's text. */
+/** Replaces everything that looks like a key, token or password, for messages that quote a user's text. */
 export function withoutKeys(text: string): string {
-  return text.replace(RUN, (run) => (looksSecret(run) ? '<key>' : run))
+  return withoutPasswords(text).replace(RUN, (run) => (looksSecret(run) ? '<key>' : run))
 }
 
 /** Tells whether a text looks like a random key or token, or a part of one. */

@@ -16,6 +16,7 @@ import { KEYS_MAX, Keyring, LABEL_BYTES_MAX } from '../core/wire/index.ts'
 import { splitBrainProblems } from '../host/base/arguments.ts'
 import { trimKeyring, trimList } from '../host/base/lists.ts'
 import { isSignal } from '../host/base/signals.ts'
+import { configError } from '../host/base/texts.ts'
 import {
   isObject,
   loggerProblem,
@@ -84,7 +85,7 @@ function wrongOptions(found: readonly string[]): HearsayError {
   // The user may have given a key as another option, and it must not end up in a log.
   const problems = found.map(withoutKeys)
   const text = `invalid options: ${problems.join('; ')}. The package's docs/api/node.md lists all options`
-  return new HearsayError('HEARSAY_CONFIG', text, { problems })
+  return configError(text, problems)
 }
 
 /** The names that other libraries use for our options. */

@@ -1,5 +1,6 @@
 // Calls the function that an application has given as `join`, with a time limit, and checks its result.
 
+import { withoutPasswords } from '../core/base/passwords.ts'
 import { namedMessageOf } from '../host/base/thrown.ts'
 import { type FindSeeds, show } from '../host/index.ts'
 
@@ -25,7 +26,9 @@ export async function callSeedFunction(
     throw new Error(`a list of strings expected, got ${show(seeds)}`)
   } catch (cause) {
     // The code of the application's error must not count as an answer of the DNS.
-    throw new Error(`the function has failed: ${namedMessageOf(cause)}`, { cause })
+    throw new Error(`the function has failed: ${withoutPasswords(namedMessageOf(cause))}`, {
+      cause,
+    })
   } finally {
     clearTimeout(timer)
   }

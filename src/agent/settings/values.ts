@@ -4,6 +4,7 @@
 // refused if one could.
 
 import * as v from 'valibot'
+import { excerpt } from '../../core/base/passwords.ts'
 import { LIST_ITEMS_MAX } from '../../core/contract/config.ts'
 import { durationMs, durationText } from '../terminal/time.ts'
 import type { OptionRow } from './rows.ts'
@@ -186,6 +187,5 @@ function refused(expected: string, given: string, next = ''): Reading {
 
 function show(raw: unknown): string {
   if (Array.isArray(raw) && raw.length > LIST_ITEMS_MAX) return String(raw.length)
-  const text = JSON.stringify(raw) ?? String(raw)
-  return text.length > 60 ? `${text.slice(0, 57)}…` : text
+  return excerpt(JSON.stringify(raw) ?? String(raw))
 }

@@ -5,6 +5,7 @@
 
 import { type Address, isAddress } from '../base/address.ts'
 import { PORT_MAX } from '../base/limits.ts'
+import { excerpt } from '../base/passwords.ts'
 import { utf8Length } from '../base/text.ts'
 import { DATAGRAM_BYTES_MAX, LABEL_BYTES_MAX, META_BYTES_MAX } from '../wire/limits.ts'
 import { Keyring } from '../wire/sealing.ts'
@@ -449,5 +450,5 @@ function show(value: unknown): string {
   const isPlain = value === null || typeof value !== 'object'
   const text =
     typeof value === 'string' ? JSON.stringify(value) : isPlain ? String(value) : 'an object'
-  return text.length > 60 ? `${text.slice(0, 57)}…` : text
+  return excerpt(text)
 }

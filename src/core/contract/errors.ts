@@ -1,5 +1,6 @@
 // The error class of the library: a stable code, a message with the next step, and a cause.
 
+import { withoutPasswords } from '../base/passwords.ts'
 import type { errorTable } from './error-table.ts'
 
 /** Stable codes; the message may change, the code never does. */
@@ -32,11 +33,14 @@ export class HearsayError extends Error {
   }
 
   constructor(code: HearsayErrorCode, message: string, details: HearsayErrorDetails = {}) {
-    super(message, details.cause === undefined ? undefined : { cause: details.cause })
+    super(
+      withoutPasswords(message),
+      details.cause === undefined ? undefined : { cause: details.cause },
+    )
     this.name = 'HearsayError'
     this.code = code
     this.reason = details.reason
-    this.problems = details.problems ?? []
+    this.problems = details.problems?.map(withoutPasswords) ?? []
   }
 }
 

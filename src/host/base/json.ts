@@ -3,8 +3,10 @@
 // The refusal names the place and the remedy. Properties that are undefined are left out, as usual. -0 becomes 0, which
 // compares equal. Objects with a `toJSON` decide their form themselves.
 
-import { HearsayError } from '../../core/index.ts'
+import type { HearsayError } from '../../core/index.ts'
+import { configError } from './texts.ts'
 import { isError, messageOf } from './thrown.ts'
+import { visible } from './visible.ts'
 
 export const PROBLEM_LENGTH_MAX = 200
 /** The stack ends only beyond this nesting. */
@@ -27,9 +29,12 @@ export function exactJson(what: string, value: unknown): string {
         cause,
       )
     }
-    const reason = messageOf(cause).split('\n')[0]
+    const message = messageOf(cause)
+    const [reason = ''] = message.split('\n')
+    // V8 quotes the fields of a circle as they are.
+    const shown = reason.includes('circular') ? new TypeError(visible(message, 1000)) : cause
     const help = 'convert bigints to strings, and remove circular references'
-    throw refusal(`${what}: it cannot be written as JSON: ${reason}; ${help}`, cause)
+    throw refusal(`${what}: it cannot be written as JSON: ${reason}; ${help}`, shown)
   }
   if (loss !== undefined) throw refusal(what + loss)
   if (json === undefined) throw refusal(`${what}: it has no JSON representation`)
@@ -49,7 +54,7 @@ function isTooDeep(error: unknown, value: unknown): boolean {
 
 function refusal(text: string, cause?: unknown): HearsayError {
   const problem = text.slice(0, PROBLEM_LENGTH_MAX)
-  return new HearsayError('HEARSAY_CONFIG', problem, { problems: [problem], cause })
+  return configError(problem, [problem], { cause })
 }
 
 /** Where and how JSON would change a value: `.load[2]: …`. Circular values are refused before. */

@@ -1,7 +1,9 @@
 // Checks strings, and builds the errors about invalid arguments. `import 'hearsay'` loads
 // this file before it creates a node, so it imports little.
 
+import { excerpt } from '../../core/base/passwords.ts'
 import { HearsayError } from '../../core/index.ts'
+import { visible } from './visible.ts'
 
 /** Far above any URL or query that serves as a key. A waiting call keeps its name, and hashing it blocks the process. */
 const TEXT_LENGTH_MAX = 1_048_576
@@ -33,25 +35,29 @@ export function isObject(value: unknown): value is object {
   return typeof value === 'object' && value !== null && !Array.isArray(value)
 }
 
-/** Builds a `HEARSAY_CONFIG` error. `problems` lists each problem if there are several. */
+/** Builds a `HEARSAY_CONFIG` error. `problems` lists each problem if there are several. It may quote fields that a client has named. */
 export function configError(
   problem: string,
   problems: readonly string[] = [problem],
+  details?: { readonly cause: unknown; readonly reason?: string },
 ): HearsayError {
-  return new HearsayError('HEARSAY_CONFIG', problem, { problems })
+  const shown = (text: string) => visible(text, Number.POSITIVE_INFINITY)
+  return new HearsayError('HEARSAY_CONFIG', shown(problem), {
+    ...details,
+    problems: problems.map(shown),
+  })
 }
 
 /** Formats a value for an error message, in at most 58 characters. */
 export function show(value: unknown): string {
-  const text = textOf(value)
-  return text.length > 60 ? `${text.slice(0, 57)}…` : text
+  return excerpt(textOf(value))
 }
 
 /**
  * Some objects cannot be converted to text: those without a prototype, or whose `toString` throws.
  */
 function textOf(value: unknown): string {
-  if (typeof value === 'string') return JSON.stringify(value.slice(0, 61))
+  if (typeof value === 'string') return JSON.stringify(excerpt(value))
   if (Array.isArray(value)) return `a list of ${value.length}`
   if (typeof value === 'function') return 'a function'
   try {

@@ -97,7 +97,7 @@ export class Format {
     this.#warnings.invalidCount++
     const problems = cause instanceof HearsayError ? cause.problems : []
     const text = `${this.#subject}: the value does not fit its type, and was not sent: ${failureText(cause)}`
-    return new HearsayError('HEARSAY_CONFIG', text, { reason: 'invalid', problems, cause })
+    return configError(text, problems, { reason: 'invalid', cause })
   }
 
   /** The message with its value, or the reason why it is invalid. */
