@@ -5,7 +5,6 @@
 import { readFlags } from '../bench/support/flags.ts'
 import { drawApplication } from './estimates/application.ts'
 import { goodAnswers, ORDERS } from './estimates/play.ts'
-import { dropExpected, expectedIn } from './releases/expected.ts'
 import { Figures, findWorse } from './releases/figures.ts'
 import { LAST_RELEASE } from './releases/last-release.ts'
 import { type Library, loadLibrary } from './releases/library.ts'
@@ -21,10 +20,7 @@ const seeds = flags.integer('seeds', flags.has('seed') ? 1 : 56)
 const [before, now] = [await loadLibrary('last release'), await loadLibrary('today')]
 let breaks = 0
 for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
-  const scenario = drawScenario(seed)
-  for (const { cause } of expectedIn(scenario))
-    console.log(`  expected in seed ${seed}, ${scenario.event}: ${cause}`)
-  await compare(scenario, async (...run) => dropExpected(scenario, await playScenario(...run)))
+  await compare(drawScenario(seed), playScenario)
   await compare(drawApplication(seed), playOrders)
 }
 console.log(`behaviour against ${LAST_RELEASE.version}: ${breaks} of ${2 * seeds} runs are worse`)

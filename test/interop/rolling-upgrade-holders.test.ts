@@ -1,4 +1,4 @@
-// A process of 0.10.0 that is no living member any more may still hold or grant a key. Updated members wait for it.
+// A process of the last release that is no living member any more may still hold a key. Updated members wait for that key alone.
 
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { LAST, TODAY } from './support/builds.ts'
@@ -46,18 +46,16 @@ test.each([
   expect(await updated.ask('tryLock', 5000)).toBe('granted')
 })
 
-test('an old member that falls silent stops all grants, until an operator removes it', async () => {
+test('updated members pause beside an old member, and go on once it has failed', async () => {
   const start = cluster(237)
   const first = await start('new-1', TODAY, 1)
   const second = await start('new-2', TODAY, 2)
   expect(await first.ask('tryLock', 20_000)).toBe('granted')
   const old = await start('old', LAST, 3)
   await untilSees(first, 3)
+  expect(await first.ask('tryLock', 3000)).toMatch(/old runs another release/)
   old.pause()
   for (const one of [first, second])
     await until('the old member has failed', () => one.ask('hasFailed', 'old'), WAIT_MS)
-  expect(await first.ask('tryLock', 3000)).toMatch(/old .*fell silent.*hearsay remove old/)
-  await old.kill()
-  for (const one of [first, second]) await one.ask('remove', 'old')
   expect(await first.ask('tryLock', 10_000)).toBe('granted')
 })

@@ -1,6 +1,6 @@
 // Locks and jobs during the rolling upgrade and its rollback, also as operators see them: in Prometheus with the alerts
-// of both releases, in `hearsay doctor`, in the history of jobs and in the log. The releases vote by different rules, so
-// upgraded members grant nothing while an old one lives. The last to be upgraded, and the first to be rolled back, has
+// of both releases, in `hearsay doctor`, in the history of jobs and in the log. The releases may vote by different rules, so
+// upgraded members get no key while an old one lives. The last to be upgraded, and the first to be rolled back, has
 // tags so full that they hide its release.
 
 import { writeFileSync } from 'node:fs'
@@ -24,12 +24,7 @@ const START_MS = Date.UTC(2025, 0)
 const EARLY_MS = 50
 const KEYS_EACH_STEP = 4
 const FULL_TAGS = { k: 'x'.repeat(500) }
-const REASON = /runs? release 0\.10\.0/
-/** Release 0.10.0 misreads the release of a member with such tags, in its log and in `doctor`. */
-const MISTAKES_FULL_TAGS = /runs an earlier release.*\(member: shop-2-0\)/
-/** A rolled back member cannot see the end of a key that the council granted, and may report that run as lost. */
-const MISSES_AN_END =
-  /cut off on another member; run it by hand, or set takeOver to have it repeated/
+const REASON = /runs another release/
 /** From the leave of the last old member to a lock at each of the others. */
 const RESUMED_MS = 10_000
 /** A slow machine can begin these, and a replacement shows as a split between two scrapes. Each needs five minutes to fire. */
@@ -72,6 +67,8 @@ interface Step {
   readonly isMixed: boolean
   readonly failure: string
   readonly answers: readonly Answers[]
+  /** Once all run one release: for each job that had run before, whether it ran again, or the error. */
+  readonly repeats: Answers['jobs']
 }
 
 const deployment = new Deployment<Journal>({
@@ -85,10 +82,6 @@ const steps: Step[] = []
 const servers: Prometheus[] = []
 let resumedMs = Number.NaN
 
-const missedEnds = () =>
-  lives
-    .slice(2 * PLACES.length)
-    .flatMap(({ log }) => log.filter((line) => MISSES_AN_END.test(line)))
 const periodOf = (ms: number) => Math.floor((ms + EARLY_MS - START_MS) / PERIOD_MS)
 const historyAt = (place: number, job: string) =>
   deployment.at(place).ask<JobHistory>('history', job)
@@ -141,11 +134,17 @@ async function answersAt(place: number): Promise<Answers> {
 
 async function replaceAll(places: readonly number[], dist: string, failure: string): Promise<void> {
   await failOnce(failure)
+  const finished = Array.from(
+    { length: KEYS_EACH_STEP },
+    (_, index) => `before ${failure} ${index}`,
+  )
+  expect(await deployment.at(0).ask('runEach', finished)).toEqual(finished.map(() => true))
   for (const place of places) {
     await replace(place, dist)
     const isMixed = place !== places.at(-1)
     if (!isMixed) await deployment.untilAtWork()
-    steps.push({ isMixed, failure, answers: await Promise.all(PLACES.map(answersAt)) })
+    const repeats = isMixed ? [] : await deployment.at(0).ask<Answers['jobs']>('runEach', finished)
+    steps.push({ isMixed, failure, repeats, answers: await Promise.all(PLACES.map(answersAt)) })
   }
 }
 
@@ -205,6 +204,10 @@ function testJobs(): void {
     }
   })
 
+  test('no job that has finished before the upgrade or the rollback runs again', () => {
+    expect(steps.flatMap(({ repeats }) => repeats)).toEqual(Array(2 * KEYS_EACH_STEP).fill(false))
+  })
+
   test('each member has the whole history of each job after each replacement', () => {
     const { sinceMs } = at(at(at(steps, 0).answers, 0).histories, 0)
     for (const { answers, failure } of steps) {
@@ -253,7 +256,7 @@ function testLocks(): void {
 function testDoctorAndLog(): void {
   test('doctor of either release finds no member that it cannot ask', () => {
     for (const { doctor } of steps.flatMap(({ answers }) => answers))
-      expect(doctor).not.toMatch(/earlier release runs on (?!shop-2-0, so)|are unknown/)
+      expect(doctor).not.toMatch(/are unknown/)
   })
 
   test('each run that threw is logged once, and no line reports another error or a lost run', () => {
@@ -265,11 +268,8 @@ function testDoctorAndLog(): void {
     const lines = lives
       .flatMap(({ log }) => log)
       .filter((line) =>
-        /: error: |: warn: .*(earlier release|invalid|unfinished|cut off|more than once)/.test(
-          line,
-        ),
+        /: error: |: warn: .*(invalid|unfinished|cut off|more than once)/.test(line),
       )
-      .filter((line) => !MISTAKES_FULL_TAGS.test(line) && !missedEnds().includes(line))
     const thrown = expect.stringContaining('error: a scheduled job has thrown (job: invoices')
     expect(lines).toEqual([thrown, thrown])
   })
@@ -296,13 +296,12 @@ describeWith('prometheus', 'apt-get install prometheus', 'an upgrade and its rol
 
   afterAll(() => Promise.all([deployment.kill(), ...servers.map(({ program }) => program.stop())]))
 
-  test('the alerts of both releases fire only for the runs that threw, and for the leases that the rollback ends', async () => {
+  test('the alerts of both releases fire only for the runs that threw, and for the leases that the pause ends', async () => {
     const places = lives.flatMap(({ failures, place }) => (failures.length > 0 ? place : []))
     const failing = new Set(places.map((place) => `${deployment.hostOf(place)}:3000`))
     for (const server of servers) {
       const firing = await server.alerts('firing')
-      const isExplained = (alert: string) => alert === 'JobLost' && missedEnds().length > 0
-      expect(firing.filter((alert) => !isExplained(alert))).toEqual(['JobFailed', 'LeaseLost'])
+      expect(firing).toEqual(['JobFailed', 'LeaseLost'])
       const alerts = await server.query('count_over_time(ALERTS{alertname="HearsayJobFailed"}[1h])')
       expect(new Set(alerts.map(({ instance }) => instance))).toEqual(failing)
       expect([...MAY_BE_PENDING, ...OF_THE_WAIT]).toEqual(

@@ -85,7 +85,7 @@ async function replace(place: number, dist: string): Promise<void> {
   const written = lives.flatMap((life) => (life.place === place ? life.confirmed : []))
   // The answer also shows that the process has subscribed.
   const fromFolder = await one.ask('fromFolder')
-  if (dist === TODAY) expect(fromFolder).toEqual(expect.arrayContaining(written))
+  expect(fromFolder).toEqual(expect.arrayContaining(written))
   publishedAtStart.set(place, await published())
   await one.ask('serve')
   await deployment.untilAllMeet()

@@ -1,4 +1,4 @@
-// The upgrade of a running cluster of the last release that has no key, and its move to encryption, with real agents.
+// The upgrade of a running cluster of the last release that runs in plaintext, and its move to encryption, with real agents.
 // Each member is replaced by a new one, so only gossip carries the values along.
 
 import { randomBytes } from 'node:crypto'
@@ -30,7 +30,7 @@ class Agent {
     this.program = new Program(this.name, process.execPath, [
       ...[join(dist, 'agent/main.js'), 'agent', '--name', this.name, '--label', 'shop'],
       ...['--bind', HOST, '--join', HOST, '--http', this.#http, '--http-token-file', tokenFile],
-      ...(dist === TODAY ? ['--durability', 'none'] : []),
+      ...['--durability', 'none'],
       ...flags,
     ])
     started.push(this)
@@ -69,15 +69,8 @@ async function replaceAll(flags: readonly string[]): Promise<void> {
 const exposures = () =>
   Promise.all(running.map(async (one) => Object(await (await one.ask('health')).json()).exposed))
 
-test('without the upgrade step, a new member does not become ready, and names the step', async () => {
-  for (const _ of [1, 2]) running.push(await new Agent(LAST, []).enter())
-  const unchanged = new Agent(TODAY, [])
-  await until('the log names the step', () => unchanged.program.grep(/--plaintext/)[0], START_MS)
-  expect((await unchanged.ask('ready')).status).toBe(503)
-  await unchanged.program.stop()
-})
-
 test('with plaintext, new members replace the old ones and keep all values', async () => {
+  for (const _ of [1, 2]) running.push(await new Agent(LAST, ['--plaintext']).enter())
   await replaceAll(['--plaintext'])
   expect(await exposures()).toEqual([['unencrypted'], ['unencrypted']])
 })

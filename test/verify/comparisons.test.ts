@@ -4,7 +4,6 @@ import { expect, test } from 'vitest'
 import { drawApplication } from '../../verify/estimates/application.ts'
 import { conflictOf, findLoss } from '../../verify/estimates/judge.ts'
 import { compareCounts } from '../../verify/recovery/count-judge.ts'
-import { dropExpected } from '../../verify/releases/expected.ts'
 import { Figures, findWorse } from '../../verify/releases/figures.ts'
 
 /** Repeats its values. */
@@ -21,22 +20,6 @@ test('a loss of good answers counts if it is above 2% and lasts', async () => {
   expect(await findLoss(rounds(1000), rounds(979))).toEqual({ expected: 1000, got: 979 })
   expect(await findLoss(rounds(1000), rounds(980))).toBeUndefined()
   expect(await findLoss(rounds(1000), rounds(900, 1100))).toBeUndefined()
-})
-
-test('a lost machine excuses waits for keys, but no second run and no other call', () => {
-  const kept = (servers: number) => {
-    const names = ['job, longest ms', 'free lock fails', 'job has another result', 'write fails']
-    const scenario = {
-      seed: 1,
-      servers,
-      network: 'lan',
-      gapMs: 500,
-      event: 'lost machine',
-    } as const
-    return [...dropExpected(scenario, new Figures(names.map((name) => [name, 1]))).keys()]
-  }
-  expect(kept(2)).toEqual(['job has another result', 'write fails'])
-  expect(kept(3)).toEqual(['free lock fails', 'job has another result', 'write fails'])
 })
 
 test('quick errors of half of the workers are no conflict', () => {

@@ -57,9 +57,7 @@ export class Application {
     const hits = this.#library.expressStore(node, 'api')
     return {
       async write(key) {
-        const { acked, needed } = await map.set(key, key, { acks: 'majority' })
-        // In 0.10.0, a write that has missed its majority resolves with these counts.
-        if (acked < needed) throw Object.assign(new Error(key), { code: 'HEARSAY_TIMEOUT' })
+        await map.set(key, key, { acks: 'majority' })
         return map.get(key) === key
       },
       async 'refunded hit'(key) {

@@ -5,11 +5,11 @@ import { execFileSync } from 'node:child_process'
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 
-const VERSION = '0.10.0'
+const VERSION = '0.11.0'
 
 export const LAST_RELEASE = {
   version: VERSION,
-  commit: '0681c0ab',
+  commit: 'c7874077',
   /** Exists after `buildLastRelease`. */
   dist: resolve('build/releases', VERSION, 'dist'),
 } as const

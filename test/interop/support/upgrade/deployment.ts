@@ -1,8 +1,6 @@
 // The processes of an application in three places. A test replaces them one by one, and judges their journals.
 
-import { rmSync } from 'node:fs'
 import { expect, vi } from 'vitest'
-import { LAST, TODAY } from '../builds.ts'
 import { loopback } from '../place.ts'
 import { temporaryFolder } from '../program.ts'
 import { until } from '../waiting.ts'
@@ -35,7 +33,6 @@ export const nameOf = (place: number, node = 0) => `shop-${place}-${node}`
 export class Deployment<Journal> {
   readonly folder = temporaryFolder()
   readonly #running = new Map<number, Process>()
-  readonly #distByPlace = new Map<number, string>()
   readonly #shape: Shape
   #starts = 0
 
@@ -62,10 +59,6 @@ export class Deployment<Journal> {
   launch(dist: string, place: number): Process {
     const { folder } = this
     const { workload, terms, nodesAt } = this.#shape
-    // As the steps of a rollback say: the last release cannot read today's format.
-    if (dist === LAST && this.#distByPlace.get(place) === TODAY)
-      rmSync(`${folder}/${place}`, { recursive: true })
-    this.#distByPlace.set(place, dist)
     const members = nodesAt(place).map((options, node) => ({
       ...options,
       name: nameOf(place, node),

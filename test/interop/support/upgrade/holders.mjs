@@ -15,7 +15,6 @@ export async function start({ members, createNode }) {
     end: () => end(),
     tryLock: (timeoutMs) => node.lock('stock', () => 'granted', { timeoutMs }).catch(String),
     hasFailed: (name) => node.members({ status: 'failed' }).some((one) => one.name === name),
-    remove: (name) => node.remove(name),
   }
   return { nodes: [node], journal: {}, calls }
 }

@@ -18,7 +18,7 @@ export function measureStalls(node, limit) {
 
   function noteTransfer(to, { rows = [] }, span, isAnswered) {
     stalls.waits.push(span)
-    for (const { key, shares } of rows)
+    for (const { key, shares = [] } of rows)
       if (shares.reduce((sum, [, , hits]) => sum + hits, 0) >= limit)
         stalls.moves.push({ key, ...span })
     if (rows.length === 0 && span.toMs - span.fromMs >= STATUS_MS) return noteTimeout(to, span)
@@ -36,8 +36,7 @@ export function measureStalls(node, limit) {
   }
 
   // The rate limit sends its hits through the node, and its counts through the node's tables.
-  // The second name is that of release 0.10.0.
-  const tables = node[Symbol.for('hearsay.tables.2')] ?? node[Symbol.for('hearsay.tables')]
+  const tables = node[Symbol.for('hearsay.tables.2')]
   for (const sender of [node, tables.host]) {
     const request = sender.request.bind(sender)
     sender.request = (to, name, payload, options) => {
@@ -47,8 +46,7 @@ export function measureStalls(node, limit) {
         if (sender !== node) noteTransfer(to, payload, span, error === undefined)
         if (error?.code === 'HEARSAY_TIMEOUT') noteTimeout(to, span)
       }
-      if (name.includes('limit') || payload === 'hearsay:limit-rows')
-        answer.then(() => note(), note)
+      if (name.includes('limit')) answer.then(() => note(), note)
       return answer
     }
   }

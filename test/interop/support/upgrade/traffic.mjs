@@ -34,8 +34,8 @@ export async function start({ name, members, clients, limit, createNode, load, r
 
   async function write(turn) {
     const key = `${name} ${turn}`
-    const { acked, needed } = await orders.set(key, 'paid', { acks: 'majority' })
-    if (acked >= needed) journal.confirmed.push(key)
+    await orders.set(key, 'paid', { acks: 'majority' })
+    journal.confirmed.push(key)
   }
 
   const publish = () => pricesOn(node).publish(JSON.stringify([name, ++journal.published]))
