@@ -1,4 +1,4 @@
-// Beside a member of another release, a node holds no key and gives no vote, but inherits the claims.
+// Beside a member of another release, a node holds no key and grants none, but inherits the claims.
 // Members whose name begins with `old` stand for the last release, which takes all others for its equals.
 
 import { expect, onTestFinished, test, vi } from 'vitest'
@@ -48,10 +48,18 @@ test('a new member gets no lock, job or shard key, also where the old members ar
   expect(work).not.toHaveBeenCalled()
 })
 
-test('a new member gives no vote', async () => {
-  await using cluster = await clusterOf('old1', 'new1', 'new2')
+test('new seats grant no key to an old member, but renew and free the one that it has', async () => {
+  await using cluster = await clusterOf('old1')
+  const held = await cluster.complete(cluster.node('old1').acquire('desk'))
+  for (const name of ['new1', 'new2']) await cluster.add(name)
+  await cluster.run(90_000)
   await expect(lockAt(cluster, 'old1')).rejects.toMatchObject({ reason: 'silent' })
   expect(await seatsOf(cluster)).toHaveLength(3)
+  expect(held.signal.aborted).toBe(false)
+  await cluster.complete(Promise.resolve(held.release()))
+  await cluster.complete(cluster.node('old1').leave())
+  await cluster.run(1000)
+  await cluster.complete(cluster.node('new1').acquire('desk', { timeoutMs: 0 }))
 })
 
 test.each([undefined, 2000])(

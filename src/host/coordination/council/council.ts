@@ -1,8 +1,7 @@
 // The council as one node sees it: its term, and whether the votes of this node count in it. This file answers the
 // questions of other members, and spreads each new term. reviewer.ts decides when this node proposes one.
 //
-// Invariant: a vote counts only at a seat that has promised no later term, is not fenced, and knows no member of
-// another release.
+// Invariant: a vote counts only at a seat that has promised no later term, and is not fenced.
 
 import type { Change, MemberView, Millis } from '../../../core/index.ts'
 import { Rendezvous } from '../../base/rendezvous.ts'
@@ -116,14 +115,13 @@ export class Council {
       this.#ownSeat !== undefined &&
       !this.#acceptor.isChanging &&
       !this.#fence.isUp &&
-      this.#releases.unchecked.size === 0 &&
-      !this.isBarred
+      this.#releases.unchecked.size === 0
     )
   }
 
   /** Others may grant keys without this council, so its holders must stop. */
   get isBarred(): boolean {
-    return this.#fence.isDropped || this.isMixed
+    return this.#fence.isDropped
   }
 
   /** Whether a member of another release lives (release-check.ts). */

@@ -1,8 +1,8 @@
 // The one check of the protocol's version. Members of two versions may bid and vote by different rules. So beside a
-// living member of another version, this node holds no key, asks for none, gives no vote and calls no roll.
+// living member of another version, this node holds no key, asks for none, votes for no bid and calls no roll.
 //
-// It still takes part in each change of the term, and keeps the claims that it is sent. So the finished jobs, the open
-// leases and the highest token pass from one release to the next. docs/internals/locks.md has the formats that must stay.
+// It still takes part in each change of the term, and confirms renewals and ends. So the finished jobs, the open leases
+// and the highest token pass from one release to the next. docs/internals/locks.md has the formats that must stay.
 //
 // Full tags do not show a version. This file asks such members, until each has answered or is gone.
 

@@ -447,10 +447,10 @@ export class Leases implements AttemptParts {
 
   /** Renews all leases at the new seats, so that these learn of the release too. */
   #followCouncil(): void {
-    const { isBarred, term } = this.council
+    const { isBarred, isMixed, problem = BARRED, term } = this.council
     if (term !== undefined) for (const resolve of this.#awaitingTerm) resolve()
     for (const lease of [...this.held]) {
-      if (isBarred) lease.lose(BARRED)
+      if (isBarred || isMixed) lease.lose(isMixed ? problem : BARRED)
       else void lease.renew()
     }
   }

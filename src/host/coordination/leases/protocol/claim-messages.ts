@@ -45,7 +45,7 @@ const WORDS = ['kept', 'awaited', 'low', 'full', 'over'] as const
 
 /**
  * The rival that has the key, or: the claim is `kept`; other calls have `awaited` the key; the token is too `low`;
- * the table is `full`; the run is known to be `over`.
+ * the table is `full`; the run is known to be `over`, or may not begin beside another release.
  */
 export type Result = Claim | (typeof WORDS)[number]
 

@@ -143,7 +143,7 @@ export class Voter {
   }
 
   #put({ put: claim, yields }: Put, termId: string): Result {
-    const { claims, host, tokens } = this.#parts
+    const { claims, council, host, tokens } = this.#parts
     const nowMs = host.clock.now()
     if (isFinished(claim)) return this.#keep(claim, termId)
     const rival = hasBegun(claim) ? claims.rivalOf(claim, nowMs) : claims.rivalOfBid(claim, nowMs)
@@ -154,6 +154,7 @@ export class Voter {
       return rival
     }
     if (hasBegun(claim)) return this.#keep(claim, termId)
+    if (council.isMixed) return 'over'
     if (claims.hasVotedFor(claim, termId, nowMs)) return 'kept'
     if (yields && this.lines.isAwaited(claim.key)) return 'awaited'
     if (claims.isFull(nowMs)) {
