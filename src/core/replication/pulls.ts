@@ -39,7 +39,8 @@ export function startPull(
 ): boolean {
   const { pulls, overload } = parts.state
   if (overload.delaysPulls(parts.now)) return false
-  const hasBegun = pulls.begin(member.name, { ...pull, chunksLeft: CHUNKS_MAX })
+  pulls.endIfMoved(member.name, member.address)
+  const hasBegun = pulls.begin(member.name, { ...pull, chunksLeft: CHUNKS_MAX }, parts.now)
   if (hasBegun) askForChunk(parts, member.name)
   return hasBegun
 }
@@ -68,9 +69,10 @@ function askForChunk(parts: PullParts<Uses>, name: string): void {
   const resume = pulls.resume(name, parts.now)
   const payload = encodePull({ name: parts.config.name, mask: pull.mask, records, resume })
   parts.counters.add('state_pulls_total')
-  const [startMs, withinMs] = [parts.now, pullLimitMs(parts)]
+  const withinMs = pullLimitMs(parts)
+  const endQuestion = pulls.ask(name, { address: member.address, atMs: parts.now })
   const ended = (answer: StreamMessage | undefined) => {
-    pulls.slowestMs.note(parts.now - startMs, parts.now)
+    if (!endQuestion(parts.now, answer !== undefined)) return
     if (answer !== undefined) return receiveChunk(parts, name, answer)
     interruptPull(parts, name)
     parts.counters.add('state_pulls_failed_total')
@@ -79,7 +81,7 @@ function askForChunk(parts: PullParts<Uses>, name: string): void {
   dial(parts, member.address, { kind: 'request', request, withinMs, ended }, withinMs)
 }
 
-/** A pull from a lost host is one of only two that may run. So it ends soon, unless recent ones were slow too. */
+/** Only one pull runs from each member. So one without an answer ends soon, unless recent ones were slow too. */
 function pullLimitMs({ config, state, now }: StateFacts<'pull'>): number {
   const usualMs = Math.max(config.probeTimeoutMs, state.pulls.slowestMs.at(now))
   return Math.min(config.tcpTimeoutMs, USUAL_TIMES_MAX * usualMs)
@@ -155,7 +157,7 @@ function goOn(
   const chunksLeft = pull.chunksLeft - 1
   if (chunk.deltas.length === 0 || chunksLeft === 0) return
   const refused = [...(pull.refused ?? []), ...refusedIn(parts, deltas)]
-  pulls.begin(name, { ...pull, chunksLeft, refused, chunkMs: parts.now })
+  pulls.begin(name, { ...pull, chunksLeft, refused, chunkMs: parts.now }, parts.now)
   askForChunk(parts, name)
 }
 

@@ -1,6 +1,10 @@
 // The state that this node is fetching over TCP streams ("pulls"). A large delta arrives in several
 // chunks, and is kept here until it is complete, because a delta is applied in full or not at all.
+//
+// Pulls share two places. One whose member gives no answer frees its place, since lost hosts and blocked processes
+// would otherwise keep this node from fetching anything from the others.
 
+import type { Address } from '../base/address.ts'
 import type { Resume, StateChunk } from '../wire/state-messages.ts'
 import type { Delta, FeedRecord, StateEntry } from '../wire/state-parts.ts'
 import { hashOfKey } from './feed-hash.ts'
@@ -44,6 +48,11 @@ interface IncompleteDelta {
   atMs: number
 }
 
+interface Question {
+  readonly address: Address
+  readonly atMs: number
+}
+
 const PULLS_MAX = 2
 /** Callers try again, so further pulls join the queue later. */
 const QUEUED_MAX = 64
@@ -61,6 +70,10 @@ export class Pulls {
   readonly slowestMs = new RecentMaximum()
   readonly #pullByName = new Map<string, Pull>()
   readonly #incompleteByName = new Map<string, IncompleteDelta>()
+  /** The questions that have no answer yet. */
+  readonly #questionByName = new Map<string, Question>()
+  /** How long the last two answers took. */
+  #answersMs: readonly [number, number] = [0, 0]
   readonly #paused: string[] = []
   readonly #queuedByName = new Map<string, () => void>()
 
@@ -70,12 +83,36 @@ export class Pulls {
   }
 
   /** Records a pull from a member. Returns false if one is running there, or too many in all. */
-  begin(name: string, pull: Pull): boolean {
-    if (this.#pullByName.has(name) || this.#pullByName.size >= PULLS_MAX) return false
+  begin(name: string, pull: Pull, nowMs: number): boolean {
+    const placed = this.sources.filter((source) => this.#hasPlace(source, nowMs))
+    if (this.#pullByName.has(name) || placed.length >= PULLS_MAX) return false
     this.#pullByName.set(name, pull)
     // A full sync takes missing keys as deleted, so it needs each feed from its beginning.
     if (pull.inventory !== undefined && pull.chunkMs === undefined) this.discard(name)
     return true
+  }
+
+  /** While all answers are slow, further pulls would only add to the load. A single slow answer does not show that. */
+  #hasPlace(name: string, nowMs: number): boolean {
+    const waitedMs = nowMs - (this.#questionByName.get(name)?.atMs ?? nowMs)
+    const patienceMs = Math.max(STALLED_MS, 2 * Math.min(...this.#answersMs))
+    return this.#pullByName.has(name) && waitedMs < patienceMs
+  }
+
+  /** Notes a question for the next chunk. Call the result at its end: false means that its pull has ended meanwhile. */
+  ask(name: string, question: Question): (nowMs: number, isAnswered: boolean) => boolean {
+    this.#questionByName.set(name, question)
+    return (nowMs, isAnswered) => {
+      const tookMs = nowMs - question.atMs
+      this.slowestMs.note(tookMs, nowMs)
+      if (isAnswered) this.#answersMs = [this.#answersMs[1], tookMs]
+      return this.#questionByName.get(name) === question && this.#questionByName.delete(name)
+    }
+  }
+
+  /** Ends a pull that awaits an answer from a former address of its member. */
+  endIfMoved(name: string, address: Address): void {
+    if (this.#questionByName.get(name)?.address.equals(address) === false) this.end(name)
   }
 
   /** Keeps the start of a pull that found no place, for `takeQueued`. */
@@ -110,6 +147,7 @@ export class Pulls {
   end(name: string): Pull | undefined {
     const pull = this.#pullByName.get(name)
     this.#pullByName.delete(name)
+    this.#questionByName.delete(name)
     return pull
   }
 
@@ -165,11 +203,11 @@ export class Pulls {
     return deltas
   }
 
-  /** Keeps an incomplete delta. It replaces one of a pull that has ended, if there are too many. */
+  /** Keeps an incomplete delta. It replaces one of a pull without a place, if there are too many. */
   #keep(name: string, delta: IncompleteDelta): void {
     if (delta.bytes > INCOMPLETE_BYTES_MAX) return
     for (const other of this.#incompleteByName.keys()) {
-      if (this.#incompleteByName.size >= PULLS_MAX && !this.#pullByName.has(other))
+      if (this.#incompleteByName.size >= PULLS_MAX && !this.#hasPlace(other, delta.atMs))
         this.discard(other)
     }
     this.#incompleteByName.set(name, delta)

@@ -1,6 +1,7 @@
 // Tests the pulls of this node: how many run at a time, and how an incomplete delta continues.
 
 import { describe, expect, test } from 'vitest'
+import { ipv4 } from '../../../src/core/index.ts'
 import { Inventory } from '../../../src/core/state/inventory.ts'
 import { type Pull, Pulls } from '../../../src/core/state/pulls.ts'
 import type { Delta, StateEntry } from '../../../src/core/wire/state-parts.ts'
@@ -27,21 +28,38 @@ function complete(pulls: Pulls, last: Delta): Delta | undefined {
 describe('pulls', () => {
   test('run two at a time, each from another member', () => {
     const pulls = new Pulls()
-    expect(['b', 'b', 'c', 'd'].map((name) => pulls.begin(name, pull))).toEqual([
+    expect(['b', 'b', 'c', 'd'].map((name) => pulls.begin(name, pull, 0))).toEqual([
       true,
       false,
       true,
       false,
     ])
     expect(pulls.end('b')).toEqual(pull)
-    expect(pulls.begin('d', pull)).toBe(true)
+    expect(pulls.begin('d', pull, 0)).toBe(true)
     expect(pulls.end('unknown')).toBeUndefined()
+  })
+
+  test.each([
+    [[], 500],
+    [[8000], 500],
+    [[8000, 1000], 2000],
+  ])('after answers in %j ms, free their place if %i ms bring no answer', (answersMs, freeMs) => {
+    const pulls = new Pulls()
+    const question = () => ({ address: ipv4(10, 0, 0, 1, 7946), atMs: 0 })
+    for (const ms of answersMs) pulls.ask('a', question())(ms, true)
+    for (const name of ['b', 'c']) pulls.begin(name, pull, 0)
+    pulls.ask('b', question())
+    expect([freeMs - 1, freeMs].map((nowMs) => pulls.begin('d', pull, nowMs))).toEqual([
+      false,
+      true,
+    ])
+    expect(pulls.begin('e', pull, freeMs)).toBe(false)
   })
 
   test('continue after an interruption only for a while after their last part', () => {
     const pulls = new Pulls()
-    pulls.begin('b', pull)
-    pulls.begin('c', { ...pull, chunkMs: 100 })
+    pulls.begin('b', pull, 0)
+    pulls.begin('c', { ...pull, chunkMs: 100 }, 0)
     expect([pulls.pause('b', 0), pulls.pause('c', 30_099)]).toEqual([false, true])
     expect(pulls.takePaused()).toEqual(['c'])
     expect(pulls.pause('c', 30_100)).toBe(false)
@@ -56,8 +74,8 @@ describe('two pulls of the same sixteenths', () => {
   /** Whether the pull that is ahead gives way, and whether the second one does. */
   function givingWay(second: Pull, nowMs = 1000): readonly boolean[] {
     const pulls = new Pulls()
-    pulls.begin('b', ahead)
-    pulls.begin('c', second)
+    pulls.begin('b', ahead, 0)
+    pulls.begin('c', second, 0)
     return [ahead, second].map((one) => pulls.isDuplicate(one, nowMs))
   }
 
@@ -73,7 +91,7 @@ describe('two pulls of the same sixteenths', () => {
 
   test('keep their incomplete deltas until the one that is ahead has finished', () => {
     const pulls = new Pulls()
-    pulls.begin('c', behind)
+    pulls.begin('c', behind, 0)
     begin(pulls, 'c', part([entry('x', 1)]))
     pulls.noteFinished({ ...ahead, chunksLeft: 9 })
     expect(pulls.resume('c', 0)).toMatchObject({ after: 1 })
@@ -147,7 +165,7 @@ describe('a delta in parts', () => {
   test('of an earlier pull is not continued by a full sync', () => {
     const pulls = new Pulls()
     begin(pulls, 'b', part([entry('x', 5)], { above: 4, whole: false }))
-    pulls.begin('b', { ...pull, inventory: new Inventory() })
+    pulls.begin('b', { ...pull, inventory: new Inventory() }, 0)
     expect(pulls.resume('b', 0)).toBeUndefined()
   })
 
