@@ -146,7 +146,7 @@ function addMessaging(parts: ReturnType<typeof addNetwork>) {
     memberView: (name) => machine.memberView(name),
     announceOffers: (offers) => commands.tell({ kind: 'set-offers', offers }),
     onRaw: (payload, member) =>
-      hub.emitMessage(payload, machine.memberView(member)?.address.toString() ?? '', member),
+      hub.deliverMessage(payload, machine.memberView(member)?.address.toString() ?? '', member),
     onError: (error, subject) => hub.logError(error, subject),
   })
   links.listen(messenger)

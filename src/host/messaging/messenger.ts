@@ -22,6 +22,7 @@ import type { Verdict } from '../network/links/verdict.ts'
 import { Activity, REPORT_REQUEST } from '../reports/activity/activity.ts'
 import type { Faults } from '../reports/faults/faults.ts'
 import { Channels } from './channels/channels.ts'
+import { OwnDeliveries } from './channels/own-deliveries.ts'
 import { LargeEvents } from './large-events/large-events.ts'
 import { LargeMessages } from './large-events/large-messages.ts'
 import { EarlierWrites } from './messages/earlier-writes.ts'
@@ -83,6 +84,7 @@ export class Messenger implements NodeMessages, LinkUser, Part {
   readonly #parts: MessengerParts
   readonly #channels: Channels
   readonly #large: LargeMessages
+  readonly #ownRaw: OwnDeliveries
   readonly #topicChannels: Channels
 
   constructor(parts: MessengerParts) {
@@ -95,6 +97,7 @@ export class Messenger implements NodeMessages, LinkUser, Part {
     this.sender = new Sender({ ...parts, deliver: this.deliver })
     const sender = this.sender
     const listeners = new Listeners(parts)
+    this.#ownRaw = new OwnDeliveries(listeners)
     const activity = new Activity(parts, () => this.#topicChannels.names())
     this.activity = activity
     const requests = new Requests({ ...parts, activity, sender, warnings })
@@ -135,8 +138,7 @@ export class Messenger implements NodeMessages, LinkUser, Part {
     const message = new ReceivedMessage(from, envelope.payload, headers)
     switch (envelope.kind) {
       case KIND.raw:
-        this.#parts.onRaw(envelope.payload.slice(), from)
-        return true
+        return this.#deliverRaw(envelope.payload.slice(), from)
       case KIND.marks:
         return true
       case KIND.channel:
@@ -152,6 +154,14 @@ export class Messenger implements NodeMessages, LinkUser, Part {
       default:
         return this.requests.receive(envelope, message)
     }
+  }
+
+  /** A node's own message must not arrive before the call that sends it has returned. */
+  #deliverRaw(payload: Uint8Array, from: string): true {
+    const { onRaw, selfName } = this.#parts
+    if (from === selfName) this.#ownRaw.add(() => onRaw(payload, from))
+    else onRaw(payload, from)
+    return true
   }
 
   burstIn(bytes: Uint8Array, from: string): Burst | undefined {

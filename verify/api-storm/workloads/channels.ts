@@ -59,7 +59,7 @@ export const channels: MakeWorkload = (world, random) => {
 function checkSend(world: World, arrivals: Arrivals, call: Call<unknown>, to: string): void {
   const isToAll = call.what === 'channel.sendAll'
   const taken = 'value' in call ? ((call.value as Delivery | undefined)?.taken ?? [to]) : []
-  if (call.what !== 'send' || hasRawListener(world, call, to)) arrivals.checkTaken(call, taken)
+  if (call.what !== 'send' || hasRawListener(world, to)) arrivals.checkTaken(call, taken)
   if (causeOf(call.error) === 'HEARSAY_QUEUE_FULL' && arrivals.of(call).length > 0) {
     world.report('overload', call, 'was refused, but arrived')
   }
@@ -76,11 +76,9 @@ function checkSend(world: World, arrivals: Arrivals, call: Call<unknown>, to: st
   }
 }
 
-/** The receipt of a plain `send` says that it has arrived. Listeners, if there are any, run one turn later. */
-function hasRawListener({ runs }: World, { atMs, settledMs }: Call<unknown>, to: string): boolean {
-  const endsFirst = ({ isKilled, endMs, turnMs }: Run) =>
-    isKilled && turnMs > 0 && endMs >= atMs && endMs <= settledMs + turnMs
-  return runs.every((run) => run.name !== to || (serves(run) && !endsFirst(run)))
+/** The receipt of a plain `send` says that it has arrived, also without a listener. */
+function hasRawListener({ runs }: World, to: string): boolean {
+  return runs.every((run) => run.name !== to || serves(run))
 }
 
 /** Whether a call waits neither for the join nor behind a relayed payload. */

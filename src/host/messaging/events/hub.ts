@@ -165,8 +165,15 @@ export class Hub implements Part {
     this.#backlog.add({ ...this.#fanoutOf('owners-change', undefined), calls: [call] })
   }
 
+  /** For a message whose sender gets no receipt. It may be dropped if the listeners are too slow. */
   emitMessage(payload: Uint8Array, from: string, member: string | undefined): void {
     this.#backlog.add(this.#fanoutOf('message', { payload, from, member }, payload.length))
+  }
+
+  /** Calls the listeners at once. The sender gets a receipt, so the message must not wait in a table that drops. */
+  deliverMessage(payload: Uint8Array, from: string, member: string): void {
+    const message: Message = { payload, from, member }
+    for (const call of this.#fanoutOf('message', message).calls) call(message)
   }
 
   emitKeys(keyring: readonly Uint8Array[]): void {

@@ -363,4 +363,28 @@ describe('raw bytes', () => {
       expect([...heard.texts]).toEqual([`n1: ${payload}`])
     },
   )
+
+  test.each([
+    ['the node itself', ['n1', 'n1', 'n1']],
+    ['several members', ['n2', 'n3', 'n4']],
+  ])('in a reliable burst from %s all reach the listener, in order', async (_, senders) => {
+    await using cluster = await simCluster({
+      nodes: 4,
+      options: { limits: { waitingMessages: 40 } },
+    })
+    const receiver = cluster.node('n1')
+    const heard = senders.map((): number[] => [])
+    const numbers = Array.from({ length: 30 }, (_, at) => at)
+    receiver.onMessage(([sender = 0, number = 0]) => heard[sender]?.push(number))
+    cluster.busy('n1', 50)
+    const sends = senders.flatMap((name, sender) =>
+      numbers.map((at) =>
+        cluster.node(name).send('n1', Uint8Array.of(sender, at), { reliable: true }),
+      ),
+    )
+    expect(heard.flat()).toEqual([])
+    await cluster.complete(Promise.all(sends))
+    await cluster.run(1000)
+    expect(heard).toEqual([numbers, numbers, numbers])
+  })
 })
