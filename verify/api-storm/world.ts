@@ -126,6 +126,8 @@ export interface Workload {
 export type MakeWorkload = (world: World, random: Random) => Workload
 
 export const NEVER = Number.POSITIVE_INFINITY
+/** The Unix time at which a virtual cluster begins. */
+export const ORIGIN_MS = 1_700_000_000_000
 /** A larger value travels only by TCP. */
 const PACKET_VALUE_BYTES = 900
 /** A bound on time grows by this many turns of the busiest process: some exchanges, with two turns at each end. */

@@ -6,7 +6,7 @@
 
 import type { JobHistory, JobRun } from 'hearsay/once'
 import { isShort } from '../outages.ts'
-import { type Call, causeOf, NEVER, type Run, votes, type World } from '../world.ts'
+import { type Call, causeOf, NEVER, ORIGIN_MS, type Run, votes, type World } from '../world.ts'
 import { mayLoseRow, RECORD_MS } from './conditions.ts'
 import { endsInSilence, hasCouncil } from './council.ts'
 import { ghostsIn } from './detection.ts'
@@ -43,8 +43,6 @@ export interface Read {
 }
 
 export const ERROR_CODE = 'E_STORM'
-/** The Unix time at which a virtual cluster starts. */
-const ORIGIN_MS = 1_700_000_000_000
 /** A killed run shows as lost after this time at the latest. */
 const SILENCE_MS = 240_000
 const KEPT_RUNS = 10

@@ -7,9 +7,17 @@
 import type { KeyOwnership, Message } from 'hearsay'
 import { KNOWN_MS } from '../outages.ts'
 import { pick } from '../plan.ts'
-import { type Call, type MakeWorkload, NEVER, type Run, serves, type World } from '../world.ts'
+import {
+  type Call,
+  type MakeWorkload,
+  NEVER,
+  ORIGIN_MS,
+  type Run,
+  serves,
+  type World,
+} from '../world.ts'
 import { isConnected, stopsIn } from './conditions.ts'
-import { mayLackOwner } from './council.ts'
+import { mayLackOwner, maySplit } from './council.ts'
 import { Executions } from './executions.ts'
 
 const NAMES = ['edit', 'rename']
@@ -28,6 +36,8 @@ interface Edit {
 interface Document {
   readonly owners: Executions
   fence: number
+  /** The calls that met a fence from a clock that was ahead of the owner's. */
+  readonly behind: Set<number>
   /** The ids of the calls, in the order in which they have run. */
   edits: readonly number[]
 }
@@ -37,7 +47,12 @@ export const shards: MakeWorkload = (world, random) => {
   const documents = new Map<string, Document>(
     KEYS.map((key) => [
       key,
-      { owners: new Executions(world, `shard key ${key}`, undefined), fence: 0, edits: [] },
+      {
+        owners: new Executions(world, `shard key ${key}`, undefined),
+        fence: 0,
+        behind: new Set(),
+        edits: [],
+      },
     ]),
   )
 
@@ -69,7 +84,10 @@ export const shards: MakeWorkload = (world, random) => {
       const lastByCaller = new Map<string, Call<Message>>()
       for (const { name, key, call } of edits) {
         const saved = documents.get(key)?.edits ?? []
-        if (isDue(world, call))
+        // No member can know the tokens of a side that has stopped.
+        const isBehind =
+          documents.get(key)?.behind.has(call.id) && maySplit(world, undefined, 0, call.settledMs)
+        if (!isBehind && isDue(world, call))
           world.checkThat('edit is answered', 'recovers', call, !call.error, `fails: ${call.error}`)
         if (call.value === undefined) continue
         const at = saved.indexOf(call.id)
@@ -102,6 +120,8 @@ function serve(
     const document = documents.get(key) as Document
     if (ownershipByKey.get(key) !== ownership) void document.owners.execute(run, ownership, NEVER)
     ownershipByKey.set(key, ownership)
+    const clockUs = 1000 * (ORIGIN_MS + world.nowMs + run.clockOffsetMs)
+    if (document.fence > Math.max(ownership.token, clockUs)) document.behind.add(id)
     fence(document, ownership)
     const next = [...(loaded.get(key) ?? document.edits), id]
     await world.sleep(run, workMs())

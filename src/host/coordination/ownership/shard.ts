@@ -42,6 +42,8 @@ export interface ShardParts {
   readonly reportAbsence: (group: number, then: () => void) => void
   /** True only if the time of no lease is over. */
   readonly areAllInTime: () => boolean
+  /** Whether the other side of a split brain may have served shards. */
+  readonly mayHaveSplit: () => boolean
   readonly onHeld: (lease: Lease) => void
   readonly onUnused: (scope: string, group: number) => void
 }
@@ -255,7 +257,8 @@ export class Shard {
       names.length === 0 || this.#owner(call.name) === this.#selfName || this.#isWanted(call.name)
     const setLease = leases.get(undefined)
     const fits = !isLost && isUseful && before === this.#tenure && this.#state !== 'closed'
-    const tenure = fits && (before ?? (set && setLease && new Tenure(set, setLease)))
+    const nowMs = this.#parts.leases.host.clock.now()
+    const tenure = fits && (before ?? (set && setLease && new Tenure(set, setLease, nowMs)))
     if (!tenure) return void leases.forEach((lease) => void lease.release())
     this.#tenure = tenure
     if (set && setLease) tenure.changeSet(set, setLease)
@@ -327,13 +330,22 @@ export class Shard {
     if (inTurn && !hasLine)
       this.#lineByKey = (this.#lineByKey ?? new Map()).set(call.keyId, new Set())
     tenure.runs++
-    call.begin(tenure.ownership, () => {
+    call.begin(tenure.ownership, (hasFailed) => {
+      if (hasFailed === false) tenure.failedRuns.noteSuccess(call)
+      else if (hasFailed) this.#noteFailure(call, tenure)
       tenure.runs--
       if (inTurn) this.#nextTurn(call.keyId)
       if (tenure.runs > 0) return
       if (tenure !== this.#tenure || this.#state === 'closed') tenure.release()
       else if (this.#state === 'draining') this.#finish(tenure)
     })
+  }
+
+  #noteFailure(call: KeyedCall, tenure: Tenure): void {
+    const { leases, mayHaveSplit } = this.#parts
+    if (tenure !== this.#tenure || tenure.isResigned || !tenure.isTokenUsed) return
+    if (tenure.failedRuns.noteFailure(call, leases.host.clock.now()) && mayHaveSplit())
+      this.resign()
   }
 
   #nextTurn(keyId: number): void {

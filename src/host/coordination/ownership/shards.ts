@@ -22,17 +22,20 @@ export class Shards implements ShardKeeper {
   /** No lease ends before this time, which holds while the wall clock has this offset. */
   #inTimeUntilMs: Millis = 0
   #wallOffsetMs: Millis = 0
+  /** A member that has failed may have gone on by itself, as behind a firewall that rejects. */
+  #hasLostMember = false
   #isRenewing = false
   #isReviewDue = false
   #isClosed = false
 
   constructor(
-    parts: Omit<ShardParts, 'areAllInTime' | 'onHeld' | 'onUnused'>,
+    parts: Omit<ShardParts, 'areAllInTime' | 'mayHaveSplit' | 'onHeld' | 'onUnused'>,
     allowsSplit: boolean,
   ) {
     this.#parts = {
       ...parts,
       areAllInTime: this.#areAllInTime,
+      mayHaveSplit: () => allowsSplit || this.#hasLostMember,
       onHeld: (lease) => this.#follow(lease),
       onUnused: (scope, group) => this.#shards.set(scope, group, undefined),
     }
@@ -69,6 +72,7 @@ export class Shards implements ShardKeeper {
 
   /** A member that returns may have been on another side. */
   memberChanged(name: string, change: Change): void {
+    this.#hasLostMember ||= change === 'failed'
     if (change === 'failed') this.#failed?.add(name)
     else if (change === 'forget' || change === 'leave') this.#failed?.delete(name)
     else if (change === 'join' && this.#failed?.delete(name)) this.sidesMet()

@@ -1,8 +1,10 @@
 // One unbroken time in which this node owns a shard: its leases, and what its handlers get of them.
 // It has a lease for each handler that may run, and one for the set of all handlers of this node.
 
+import type { Millis } from '../../../core/index.ts'
 import type { KeyOwnership } from '../../api/ownership-api.ts'
 import { checkedSignal, type Lease } from '../leases/caller/lease.ts'
+import { FailedRuns } from './failed-runs.ts'
 import type { HandlerSet } from './handler-sets.ts'
 
 /** Undefined in a browser. */
@@ -15,6 +17,9 @@ export class Tenure {
   readonly leaseByName = new Map<string, Lease>()
   /** Members that rank higher, but did not take a request. This node keeps the shard until one of them wants it. */
   readonly excused = new Set<string | undefined>()
+  readonly failedRuns: FailedRuns
+  /** Whether the application has read the token. */
+  isTokenUsed = false
   /** The handlers at work. */
   runs = 0
   /** It ends with its drain, also if this node should still own the shard. */
@@ -25,14 +30,24 @@ export class Tenure {
   #setId: string
   #setLease: Lease
 
-  constructor(set: HandlerSet, setLease: Lease) {
+  constructor(set: HandlerSet, setLease: Lease, nowMs: Millis) {
     const signal = checkedSignal(this.#abort.signal, () => this.isLost)
     // Each key of the group may have a listener.
     events?.setMaxListeners(0, signal)
     this.firstSet = set
     this.#setId = set.id
     this.#setLease = setLease
-    this.ownership = Object.freeze({ signal, token: setLease.token })
+    this.failedRuns = new FailedRuns(nowMs)
+    const useToken = () => {
+      this.isTokenUsed = true
+      return setLease.token
+    }
+    this.ownership = Object.freeze({
+      signal,
+      get token() {
+        return useToken()
+      },
+    })
   }
 
   get leases(): readonly Lease[] {

@@ -71,7 +71,7 @@ export interface Asked {
   /** Set when its handler begins, unless it has no deadline. */
   arrival: Arrival | undefined
   /** Called when its handler has ended. */
-  onEnd: (() => void) | undefined
+  onEnd: ((hasThrown: boolean) => void) | undefined
 }
 
 interface Registered {
@@ -288,7 +288,7 @@ export class Handlers {
       this.working--
       registered.runs--
       this.#noteEnd(request, registered)
-      if (request.onEnd) inMicrotask(request.onEnd)
+      if (request.onEnd) inMicrotask(() => request.onEnd?.(hasThrown))
     }
     group.working++
     this.working++

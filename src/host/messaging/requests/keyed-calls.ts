@@ -160,8 +160,8 @@ export class KeyedCall {
     return true
   }
 
-  /** Calls `onEnd` in a microtask after the end of the handler, also if that does not run. */
-  begin(ownership: KeyOwnership, onEnd: () => void): void {
+  /** Calls `onEnd` in a microtask after the end of the handler, or without an argument if that does not run. */
+  begin(ownership: KeyOwnership, onEnd: (hasFailed?: boolean) => void): void {
     const { handlers } = this.#calls.parts
     const asked = this.#asked
     const hasWaited = this.#isWaiting
@@ -172,7 +172,7 @@ export class KeyedCall {
     asked.onEnd = onEnd
     if (move !== undefined) this.turnAway(move)
     else if (!asked.run.isAborted && handlers.begin(asked, hasWaited)) return
-    inMicrotask(onEnd)
+    inMicrotask(() => onEnd())
   }
 
   turnAway(move: Move): void {
