@@ -221,10 +221,7 @@ const REST_INTERVALS_MAX = 5
 /** Whether this node limits the traffic that news about members causes. That needs ticks. */
 export function limitsNews({ config, members, rules }: Port): boolean {
   if (!rules.limitsMemberNews || config.gossipIntervalMs === 0) return false
-  // Stops early, since `livingCount` reads the whole table after each change.
-  let living = 0
-  for (const row of members.rows) if (!row.isGone && ++living > UNLIMITED_MEMBERS_MAX) return true
-  return false
+  return members.livingCount > UNLIMITED_MEMBERS_MAX
 }
 
 /** Takes packets from the budget; false if it has too few. A busy node has none. */
