@@ -5,7 +5,13 @@
 // if another process has taken its address. The table forgets that when a successor takes the name, so it is kept here.
 
 import { BoundedMap } from '../../../core/base/bounded-map.ts'
-import { type Change, isLiving, type MemberView, type Millis } from '../../../core/index.ts'
+import {
+  type Address,
+  type Change,
+  isLiving,
+  type MemberView,
+  type Millis,
+} from '../../../core/index.ts'
 import type { Clock } from '../../base/clock.ts'
 import type { Roster } from '../hand-over/roster.ts'
 import type { TableHost } from '../hand-over/table.ts'
@@ -29,7 +35,7 @@ export interface Silent extends Absentee {
 
 interface Presence {
   readonly runId: number | undefined
-  readonly address: string
+  readonly address: Address
   bornMs: Millis
   /** When its connection last closed. */
   closedMs?: Millis
@@ -71,26 +77,29 @@ export class Attendance {
 
   /** Says whether a member has appeared, or another process has taken its name. */
   memberChanged(member: MemberView, change: Change): 'appeared' | 'restarted' | undefined {
-    const { name, runId } = member
+    const { name, runId, address } = member
     if (!member.hearsay) return undefined
-    const [before, address] = [this.#presenceByName.get(name), String(member.address)]
     if (!isLiving(member)) {
       if (change === 'forget') this.#forgetOldAddresses()
-      else this.#noteAbsence(member, address)
+      else this.#noteAbsence(member, String(address))
       return undefined
     }
+    const before = this.#presenceByName.get(name)
+    const isThere = before?.address.equals(address) === true
     const isOther = before?.runId !== undefined && runId !== undefined && before.runId !== runId
-    if (isOther && before.address === address) this.#noteEnd(name, before.runId, 'exited')
-    if (!isOther && before?.address === address) return undefined
+    if (isOther && isThere) this.#noteEnd(name, before.runId, 'exited')
+    if (!isOther && isThere) return undefined
     this.#notePresence(member)
     return isOther ? 'restarted' : 'appeared'
   }
 
   #notePresence({ name, runId, address }: MemberView): void {
-    const presence = { runId, address: String(address), bornMs: this.#clock.now() }
-    this.#presenceByName.set(name, presence)
-    this.forget(presence.address)
-    this.#endedMsByAddress.delete(presence.address)
+    this.#presenceByName.set(name, { runId, address, bornMs: this.#clock.now() })
+    if (this.#silentByAddress.size + this.#endedMsByAddress.size > 0) {
+      this.forget(String(address))
+      this.#endedMsByAddress.delete(String(address))
+    }
+    if (this.#endByRun.size + this.#latestMsByRun.size === 0) return
     // The member may have refuted a verdict.
     this.#endByRun.delete(`${runOf(runId)} ${name}`)
     this.#endByRun.delete(` ${name}`)
@@ -129,7 +138,7 @@ export class Attendance {
 
   /** Takes the word of an operator that the missing process of this name has stopped for good. Returns whether one was missed. */
   remove(name: string, seats: readonly Seat[]): boolean {
-    const present = this.#presenceByName.get(name)?.address
+    const present = this.#presenceByName.get(name)?.address.toString()
     const isMissing = (seat: Seat) =>
       seat.address !== present && !this.mayLive(seat) && !this.hasEnded(seat)
     const missing = seats.filter((seat) => seat.name === name && isMissing(seat))
