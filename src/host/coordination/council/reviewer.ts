@@ -4,6 +4,7 @@
 // review only when a call lacks its quorum, or the seats are gone. A healthy council sends nothing.
 
 import { backOffMs } from '../../../core/base/back-off.ts'
+import { followMs } from '../../../core/base/waits.ts'
 import type { Millis } from '../../../core/index.ts'
 import type { Alarm } from '../../base/clock.ts'
 import type { TableHost } from '../hand-over/table.ts'
@@ -26,6 +27,10 @@ const STUCK_ANSWERS = 3
 const EMPTY_SEAT_MS = 250
 /** Among many members, the first seat tells a new registrar within this time. */
 const REGISTRY_MS = 5000
+/** Among many, a roll call connects to all members, and fails if one joins. So the first waits for such a quiet time. */
+const QUIET_MS = 3000
+/** The time for each member that a registrar leaves to the first roll call of the one before it. */
+const TURN_MS_PER_MEMBER = 30
 /** Seats that the seeds have not listed yet are looked up again, at pauses between these. */
 const UNLISTED_MS_MIN = 5000
 const UNLISTED_MS_MAX = 600_000
@@ -58,6 +63,7 @@ export class Reviewer {
   #dueMs = Number.POSITIVE_INFINITY
   #reviewedMs = Number.NEGATIVE_INFINITY
   #promisedMs: Millis = 0
+  #changedMs: Millis = 0
 
   constructor(parts: ReviewerParts) {
     this.#parts = parts
@@ -87,6 +93,7 @@ export class Reviewer {
 
   memberChanged(): void {
     this.#isStale = true
+    this.#changedMs = this.#host.clock.now()
     this.#plan()
   }
 
@@ -196,11 +203,21 @@ export class Reviewer {
     return declines && !this.#hasResigned
   }
 
+  /** While no call waits for the first term of many members, the registrars take turns after the last join. */
+  get #firstRollCallMs(): Millis {
+    const { paths, roster } = this.#host
+    if (this.#term !== undefined || this.#doubts || roster.isFew) return 0
+    const turnsMs = this.#rank * roster.names.size * TURN_MS_PER_MEMBER
+    return followMs(paths, this.#changedMs + QUIET_MS + turnsMs)
+  }
+
   #ring(): void {
     const { clock, roster } = this.#host
     this.#dueMs = Number.POSITIVE_INFINITY
     if (this.#isReviewing || this.state === 'closed') return
     if (clock.now() < this.#nextReviewMs) return this.#by(this.#nextReviewMs)
+    const turnMs = this.#firstRollCallMs
+    if (clock.now() < turnMs) return this.#by(Math.min(turnMs, clock.now() + REGISTRY_MS))
     this.#isStale = false
     const isFirst = this.#isSeat && this.#rank === 0
     if (isFirst) this.#parts.spread()
