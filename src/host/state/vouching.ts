@@ -65,6 +65,8 @@ const REQUEST = 'hearsay:caught-up'
 /** A member that began alone has the values after this time, if a cluster has found it. */
 const ROUTINE_MS = 5000
 const ROUND_MS = 250
+/** Each round reads the whole table, and members that start together may share their processors. */
+const ROUND_MS_PER_MEMBER = 2
 /** A question or a comparison begins anew after this time. */
 export const STEP_MS = 10_000
 /** So many members are asked in a round. The first rounds follow each other without a pause. */
@@ -162,7 +164,8 @@ export class Search {
         if (timeoutMs === 0)
           throw new HearsayError('HEARSAY_TIMEOUT', 'no member could vouch for them')
         this.#nextRound()
-        const progress = this.#progress.until(clock.now() + Math.min(ROUND_MS, timeoutMs), signal)
+        const roundMs = Math.max(ROUND_MS, this.#peerByName.size * ROUND_MS_PER_MEMBER)
+        const progress = this.#progress.until(clock.now() + Math.min(roundMs, timeoutMs), signal)
         if (progress !== undefined) await progress
         throwIfAborted(signal)
       }
@@ -245,6 +248,8 @@ export class Search {
 
   /** The members that have been asked, and new ones until `FEW` and an earlier name are not silent. */
   #fewOf(living: readonly Named[]): Named[] {
+    // The table lists the older members first, and as a rule one of them is enough.
+    if (this.#rounds === 0) return [living[this.#random.below(living.length >> 1)] as Named]
     const few = living.filter(([, { round, isSilent }]) => round > 0 && !isSilent)
     const add = (rest: readonly Named[]) => {
       const unasked = rest.filter((one) => one[1].round === 0 && !few.includes(one))
