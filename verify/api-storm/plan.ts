@@ -236,7 +236,7 @@ export function drawWidePlan(seed: number, workloads: readonly string[]): Plan {
   return beginWith({ ...plan, ...wide, ...plain }, 'crash', 12_000)
 }
 
-/** A plan in which joins take the cluster beyond the 128 members from which they travel in batches. */
+/** A plan in which a flood of joins takes the cluster beyond 128 members. */
 export function drawFlood(seed: number, workloads: readonly string[]): Plan {
   return beginWith({ ...calmPlan(seed, workloads), nodes: 96, restMs: 0 }, 'flood', 0)
 }

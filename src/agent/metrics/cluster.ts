@@ -47,7 +47,7 @@ export const clusterGroups: readonly MetricGroup[] = [
       push_pulls_dialled_total: 'Exchanges of member tables that this member started.',
       push_pulls_failed_total: 'Exchanges of member tables that failed.',
       early_push_pulls_total: 'Comparisons of member tables shortly after a change.',
-      join_batches_total: 'Exchanges of digests that this member started during a flood of joins.',
+      join_batches_total: 'Batches of joins that this member sent along the tree, as its root.',
       joins_referred_total: 'New nodes that this member referred to another, because it was busy.',
       serf_ignored_total: 'Messages of Serf that are invalid or not supported.',
     },

@@ -7,10 +7,10 @@ import type { Message } from '../wire/messages.ts'
 import { receiveIndirectPing, receivePing } from './members/answering-pings.ts'
 import { endCrashRound, takeCrashReport } from './members/crash-checks.ts'
 import { awaitRestart } from './members/healing.ts'
-import { runBatchRound } from './members/join-batches.ts'
+import { judgeAlive } from './members/join-packets.ts'
+import { sendHeldJoins } from './members/join-spread.ts'
 import { joinTick, retrySeeds } from './members/joining.ts'
 import { leaveEnded, sendLeave } from './members/leaving.ts'
-import { addressOf } from './members/name-checks.ts'
 import { ownNameConflictDue } from './members/own-name.ts'
 import { earlyPushPull, healTick, pushPullTick } from './members/periodic-repair.ts'
 import { endRound, probeIndirectly, probeTick } from './members/probing.ts'
@@ -48,11 +48,8 @@ export const receive: Receive = {
   indirectPing: (parts, ask, { from }) => receiveIndirectPing(parts, ask, from),
   ack: (parts, ack, { from }) => receiveAck(parts, ack, from),
   nack: (parts, nack) => receiveNack(parts, nack),
-  alive: (parts, alive, source) => {
-    const isFromStranger = () => !isKnownSource(parts, source.from, addressOf(parts, alive))
-    const verdict = parts.membership.alive(alive, parts.now, { isFromStranger })
-    applyVerdict(parts, verdict, alive.node, originOf(source))
-  },
+  alive: (parts, alive, source) =>
+    applyVerdict(parts, judgeAlive(parts, alive, source.from), alive.node, originOf(source)),
   suspect: (parts, suspect, source) => {
     repeatRefutation(parts, suspect, source.member)
     applyVerdict(
@@ -67,13 +64,6 @@ export const receive: Receive = {
     applyVerdict(parts, parts.membership.dead(dead, parts.now), dead.node, originOf(source))
   },
   user: (parts, { payload }, source) => receiveUser(parts, withoutAuthor(payload), source),
-}
-
-/** Whether a member sends from this address, or the subject of the message itself. */
-function isKnownSource({ members }: Parts, from: Address, subject: Address): boolean {
-  if (from.equals(subject) || members.findByAddress(from.key) !== undefined) return true
-  for (const { answersFrom } of members.rows) if (answersFrom === from.host) return true
-  return false
 }
 
 function originOf({ member, from }: Source): Origin {
@@ -108,7 +98,7 @@ export const due: DueTable = {
   'push-pull': (parts) => pushPullTick(parts),
   compare: (parts, { name }) => compareTimedOut(parts, name),
   'early-push-pull': (parts) => earlyPushPull(parts),
-  'join-batch': (parts) => runBatchRound(parts),
+  'join-batch': (parts) => sendHeldJoins(parts),
   heal: (parts) => healTick(parts),
   seeds: (parts) => retrySeeds(parts),
   join: (parts) => joinTick(parts),

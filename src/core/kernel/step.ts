@@ -13,6 +13,7 @@ import { checkMessage } from '../wire/semantics.ts'
 import { perform } from './commands.ts'
 import { due, receive, type Source } from './handlers.ts'
 import { warnOfKeyUse } from './key-use.ts'
+import { takeJoinPacket } from './members/join-packets.ts'
 import { endLeaveIfSent } from './members/leaving.ts'
 import { handleLateTick, probeIndirectly } from './members/probing.ts'
 import { logForeign } from './port/foreign-clusters.ts'
@@ -84,6 +85,7 @@ function takePacket(parts: Parts, from: Address, bytes: Uint8Array): void {
   if (drops.length > 0) logForeign(parts, from, unpacked)
   const member = senderOf(members, from, messages)
   if (member !== undefined) member.seenMs = parts.now
+  if (takeJoinPacket(parts, from, messages)) return
   for (const message of messages)
     takeMessage(parts, message, { from, member, sizeBytes: bytes.length })
 }

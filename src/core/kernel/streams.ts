@@ -17,6 +17,8 @@ import { encodeMessage, type PushPull, type StreamMessage } from '../wire/messag
 import { type StreamRead, StreamReader } from '../wire/stream.ts'
 import { decodeTableMessage } from '../wire/table-messages.ts'
 import { decodeTunnelHello, isTunnelHello } from '../wire/tunnel-hello.ts'
+import { leaveOwnJoinToSeed } from './members/join-spread.ts'
+import { keepOverdueJoin } from './members/overdue-joins.ts'
 import { receiveAck } from './members/receiving-acks.ts'
 import {
   followReferral,
@@ -82,6 +84,7 @@ function sendRequest(parts: Parts, exchange: Exchange): void {
   const { purpose, stream } = exchange
   exchange.isOpen = true
   exchange.openedMs = parts.now
+  exchange.incarnation = parts.members.self.incarnation
   if (purpose.kind === 'accepted') return
   if (purpose.kind === 'seed-check') return purpose.opened(exchange)
   const request =
@@ -130,8 +133,9 @@ export function closed(parts: Parts, stream: StreamId, reason: CloseReason): voi
 export function streamTimedOut(parts: Parts, stream: StreamId): void {
   const exchange = parts.exchanges.find(stream)
   if (exchange === undefined) return
-  end(parts, stream)
-  failed(parts, exchange, 'timeout')
+  const timedOut = { ...exchange }
+  if (!keepOverdueJoin(parts, exchange)) end(parts, stream)
+  failed(parts, timedOut, 'timeout')
 }
 
 /**
@@ -316,10 +320,15 @@ function answered(
     return purpose.ended(message.kind === 'ack' ? 'same-key' : 'closed')
   if (message.kind === 'error') return joinFailed(parts, purpose, 'error', message.error)
   if (message.kind !== 'pushPull') return joinFailed(parts, purpose, 'garbage', message.kind)
-  takeTable(parts, purpose, message)
+  takeTable(parts, purpose, message, exchange)
 }
 
-function takeTable(parts: Parts, purpose: PushPullPurpose, message: PushPull): void {
+function takeTable(
+  parts: Parts,
+  purpose: PushPullPurpose,
+  message: PushPull,
+  { incarnation }: Exchange,
+): void {
   const own = decodeTableMessage(message.userState)
   if (own?.kind === 'referral') {
     if (purpose.join && purpose.digest === undefined)
@@ -328,19 +337,21 @@ function takeTable(parts: Parts, purpose: PushPullPurpose, message: PushPull): v
   }
   const via = parts.members.findByAddress(purpose.target.address.key)?.name
   const isFirst = !parts.members.hasPeers && parts.exchanges.merges.length === 0
+  // Members know the table of the first seed already, so it is not passed on. The table of a
+  // second seed may come from another part of the cluster, so it is. So is a table with members
+  // that do not announce hearsay: they rely on new members to pass it on.
+  const quiet =
+    isFirst &&
+    parts.rules.skipsKnownRumors &&
+    message.nodes.every(({ meta }) => announcesHearsay(meta))
+  if (quiet && incarnation === parts.members.self.incarnation) leaveOwnJoinToSeed(parts, message)
   enqueueMerge(
     parts,
     { ...message, join: purpose.join },
     {
       invited: true,
       via,
-      // Members know the table of the first seed already, so it is not passed on. The table of a
-      // second seed may come from another part of the cluster, so it is. So is a table with members
-      // that do not announce hearsay: they rely on new members to pass it on.
-      quiet:
-        isFirst &&
-        parts.rules.skipsKnownRumors &&
-        message.nodes.every(({ meta }) => announcesHearsay(meta)),
+      quiet,
       finished: (merge) => {
         const foreign = merge.others > 0 && merge.versionSkips === merge.others
         if (foreign)

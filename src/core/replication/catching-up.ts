@@ -6,6 +6,7 @@
 // write that was acknowledged just before the call. Later calls share the next comparison.
 
 import type { Command, CommandId } from '../contract/io.ts'
+import { introduceTo } from '../kernel/port/introducing.ts'
 import { done } from '../kernel/port/parts.ts'
 import type { Member } from '../kernel/swim/member.ts'
 import { ALL_SIXTEENTHS } from '../state/feed-hash.ts'
@@ -99,6 +100,7 @@ function addMembers(parts: LocalParts<'waits'>): void {
 function ask(parts: PullParts<Uses>, name: string, asked: Asked): void {
   const member = findPartner(parts, name)
   if (member === undefined) return
+  introduceTo(parts, member)
   const call = parts.state.catchUps.calls
   asked.againMs = parts.now + UNANSWERED_MS
   // Streams may be blocked, so later calls do not rely on the pull of an earlier one.

@@ -33,6 +33,7 @@ interface KernelFacts extends Pick<StateParts, 'config' | 'now' | 'started' | 'w
   >
   readonly awareness: Some<'awareness', 'graceMs'>
   readonly departed: Some<'departed', 'find' | 'views'>
+  readonly joinFlood: Some<'joinFlood', 'isSpreading' | 'treeUntilMs'>
   readonly membership: Some<'membership', 'leaving'>
   readonly seeds: Some<'seeds', 'areConfigured' | 'targets' | 'wereSought'>
   readonly outbox: Some<'outbox', 'limit' | 'messageBytesMax'>
@@ -52,7 +53,7 @@ export type PacketParts<G extends Group = never> = LocalParts<G> & {
 
 /** For a step that may open a stream to fetch state. */
 export type PullParts<G extends Group = never> = PacketParts<G> &
-  Pick<StateParts, 'exchanges' | 'wire'>
+  Pick<StateParts, 'exchanges' | 'obstacles' | 'wire'>
 
 /** The uncorrected wall clock of this machine. The disk uses it, since a new run has no correction yet. */
 export function machineWallMs({ now, state }: StateFacts<'time'>): number {

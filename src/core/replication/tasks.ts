@@ -90,7 +90,9 @@ export function expectSync(parts: LocalParts<'held'>): void {
 /** Compares with a newcomer at once if it is our neighbour on the ring. */
 export function expectSyncWith(parts: LocalParts<'held' | 'sync'>, member: Member): void {
   const { store, newcomers } = parts.state
-  if (store.size > 0) expectTask(parts, 'forget', parts.now)
+  // That task reads the whole table, so the joins of a flood share it.
+  const waitMs = parts.joinFlood.isSpreading(parts.now) ? FORGET_EVERY_MS : 0
+  if (store.size > 0) expectTask(parts, 'forget', parts.now + waitMs)
   // Its state may have arrived, and been refused, before the member was known.
   store.welcome(member.name)
   if (store.size === 0 || parts.config.stateSyncIntervalMs === 0) return

@@ -241,6 +241,13 @@ export function encodeRepair({ more, starts, events }: Omit<EventRepair, 'kind'>
 /** The bytes of a batch besides its events. */
 export const BATCH_HEAD_BYTES = 2 + 4 + FRAME_CRC_BYTES
 
+/** The span of a batch without events, which heads a packet of joins; undefined for any other message. */
+export function spanOfEmptyBatch(payload: Uint8Array): number | undefined {
+  if (payload.length !== BATCH_HEAD_BYTES || payload[1] !== TYPE.batch) return undefined
+  const batch = decodeEventMessage(payload)
+  return typeof batch !== 'string' && batch.kind === 'batch' ? batch.span : undefined
+}
+
 export function encodeBatch(span: number, events: readonly Uint8Array[]): Uint8Array {
   const writer = beginFrame(TYPE.batch)
   writer.u32(span)

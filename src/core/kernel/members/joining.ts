@@ -12,6 +12,7 @@ import { openPushPull } from '../port/dialling.ts'
 import { notify, type Parts, tellServices } from '../port/parts.ts'
 import type { Dial, JoinTask } from '../tables/join-queue.ts'
 import type { PushPullFailure, PushPullOutcome } from '../tables/open-streams.ts'
+import { resumeOverdueJoin } from './overdue-joins.ts'
 
 /** Without an answer in this time, the next addresses are dialled as well. */
 const MOVE_ON_MS = 200
@@ -68,6 +69,7 @@ function dialTarget(parts: Parts, dial: Dial): void {
   const ended = (outcome: PushPullOutcome) => dialEnded(parts, dial, outcome)
   const isHurried = parts.seeds.joins.isCrowded && parts.rules.joinsQuickly
   const purpose = { kind: 'push-pull', join: true, target: dial.target, ended } as const
+  if (resumeOverdueJoin(parts, purpose)) return
   openPushPull(parts, purpose, dial.connectMs ?? (isHurried ? CROWDED_MS : undefined))
 }
 

@@ -40,8 +40,8 @@ export function pushPullTick(parts: Parts): void {
   // A member that has left receives no more news. Its table would bring back members that others
   // have forgotten.
   if (parts.membership.leaving) return
-  // Batches of joins exchange the table already.
-  if (parts.joinFlood.roundsLeft > 0) return
+  // Tables differ by the joins that are on their way. A comparison follows the flood.
+  if (parts.joinFlood.isSpreading(now) && timers.has('early-push-pull')) return
   const [member] = members.pick(1, partnerTest(parts))
   if (member === undefined) return
   if (members.size > WHOLE_ROWS_MAX) reconcileWith(parts, member)
@@ -54,13 +54,9 @@ export function pushPullTick(parts: Parts): void {
  * cannot compare by packet.
  */
 export function earlyPushPull(parts: Parts): void {
-  const { members, timers, now } = parts
-  if (parts.membership.leaving || parts.joinFlood.roundsLeft > 0) return
-  // A member that is behind reads no changes between its turns, which proves no quiet.
-  const restsAt = Math.min(
-    parts.changedMs + COMPARE_QUIET_MS + parts.awareness.graceMs(now),
-    parts.changesSinceMs + COMPARE_LATEST_MS,
-  )
+  const { joinFlood, members, timers, now } = parts
+  if (parts.membership.leaving) return
+  const restsAt = comparisonMs(parts)
   if (restsAt > now) return timers.set('early-push-pull', restsAt, { kind: 'early-push-pull' })
   for (const leaf of members.ownLeaves()) compareWith(parts, leaf)
   const { plain, successor } = ringNeighbours(parts)
@@ -70,6 +66,22 @@ export function earlyPushPull(parts: Parts): void {
     plain.length <= PLAIN_MAX ? plain : members.pick(PLAIN_MAX, (one) => plain.includes(one))
   for (const { name, address } of few) syncWith(parts, name, address, false)
   if (successor !== undefined) compareWith(parts, successor)
+  if (!joinFlood.takeUntold()) return
+  // Along the ring alone, the joins that gossip has left out would need a step for each member.
+  const isPartner = partnerTest(parts)
+  for (const member of members.pick(1, (one) => one !== successor && isPartner(one)))
+    compareWith(parts, member)
+}
+
+/** When the table has come to rest, or has been changing for too long to wait. */
+function comparisonMs(parts: Parts): Millis {
+  const { awareness, config, joinFlood, members, now } = parts
+  // A member that is behind reads no changes between its turns, which proves no quiet.
+  const quietMs = parts.changedMs + COMPARE_QUIET_MS + awareness.graceMs(now)
+  const latestMs = joinFlood.isSpreading(now)
+    ? pushPullIntervalMs(config.pushPullIntervalMs, members.size)
+    : COMPARE_LATEST_MS
+  return Math.min(Math.max(quietMs, joinFlood.treeUntilMs), parts.changesSinceMs + latestMs)
 }
 
 /**

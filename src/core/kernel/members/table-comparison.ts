@@ -27,8 +27,7 @@ export function scheduleComparison(parts: Parts): void {
   const { config, rules, timers, members, now } = parts
   parts.changedMs = now
   if (!rules.comparesTables || config.pushPullIntervalMs === 0 || parts.membership.leaving) return
-  // Batches of joins repair the table as well. Their last round schedules the comparison.
-  if (parts.joinFlood.roundsLeft > 0 || timers.has('early-push-pull')) return
+  if (timers.has('early-push-pull')) return
   parts.changesSinceMs = now
   const [successor] = members.neighbours((row) => row.status === 'alive')
   const delay =

@@ -14,6 +14,7 @@ import { rowChecksum } from '../port/views.ts'
 import type { Member } from '../swim/member.ts'
 import type { Merge } from '../tables/open-streams.ts'
 import { checkReported } from './crash-checks.ts'
+import { takeEarlyJoins } from './join-packets.ts'
 import { takeOwnNameReport } from './own-name-reports.ts'
 import { applyVerdict } from './verdicts.ts'
 
@@ -63,6 +64,7 @@ function blank(table: PushPull, options: MergeOptions): Merge {
     isAnswer: finished !== undefined,
     quiet,
     next: 0,
+    coming: 0,
     versionSkips: 0,
     others: 0,
     hasJoins: false,
@@ -75,6 +77,7 @@ export function continueMerging(parts: Parts): void {
   const { merges } = parts.exchanges
   const merge = merges[0]
   if (merge === undefined) return
+  if (merge.next === 0) merge.coming = countNew(parts, merge.entries)
   const stop = Math.min(merge.entries.length, merge.next + ENTRIES_A_STEP)
   for (; merge.next < stop; merge.next++) {
     const entry = merge.entries[merge.next]
@@ -86,8 +89,16 @@ export function continueMerging(parts: Parts): void {
     merges.shift()
     tellServices(parts, { kind: 'table-merged', merge })
     merge.finished(merge)
+    takeEarlyJoins(parts)
   }
   if (merges.length > 0) parts.timers.set('work', parts.now, { kind: 'work' })
+}
+
+function countNew({ members }: Parts, entries: readonly NodeState[]): number {
+  let count = 0
+  for (const { name, state } of entries)
+    if (STATES[state] === 'alive' && members.find(name) === undefined) count++
+  return count
 }
 
 function mergeEntry(parts: Parts, entry: NodeState, merge: Merge): void {
@@ -100,8 +111,8 @@ function mergeEntry(parts: Parts, entry: NodeState, merge: Merge): void {
     if (aboutOther && reason === 'vsn') merge.versionSkips++
     return drop(parts, reason)
   }
-  const coming = Math.max(0, merge.entries.length - members.size)
-  const origin = { how: 'push-pull', via: merge.via, quiet: merge.quiet, coming } as const
+  const { quiet, coming, join: isJoin } = merge
+  const origin = { how: 'push-pull', via: merge.via, quiet, coming, isJoin } as const
   const { addr, port, meta, vsn, runId } = entry
   const update = { incarnation, node, addr, port, meta, vsn, runId }
   const state = STATES[entry.state]
@@ -163,7 +174,7 @@ export function checkMissingRows(
   wanted: readonly number[] | undefined,
 ): void {
   // While many members start, every table lacks hundreds of living ones.
-  if (parts.joinFlood.roundsLeft > 0) return
+  if (parts.joinFlood.isSpreading(parts.now)) return
   if (wanted?.length === 0) return
   const beforeMs = parts.now - parts.config.gossipToTheDeadMs
   const names = new Set(nodes.map(({ name }) => name))

@@ -19,7 +19,7 @@ import { aliveMessage, viewOf } from '../port/views.ts'
 import type { Member } from '../swim/member.ts'
 import type { NameClaim } from '../swim/name-check.ts'
 import type { AliveOptions, AliveUpdate, Verdict } from '../swim/statements.ts'
-import { holdJoin, isBatched } from './join-batches.ts'
+import { type JoinOrigin, spreadsWithoutGossip } from './join-spread.ts'
 import {
   addressOf,
   askClaimant,
@@ -34,19 +34,13 @@ import { notifyAccused, queueRumor, refute, sendIncarnation } from './refuting.t
 import { scheduleComparison } from './table-comparison.ts'
 
 /** How a statement reached this node, for evidence and logs. */
-export interface Origin {
+export interface Origin extends JoinOrigin {
   /** From our own probe or timer, a packet, a push/pull, or a report that this node has checked. */
   readonly how: 'own' | 'packet' | 'push-pull' | 'check'
   /** The member it came from, if known. */
   readonly via?: string | undefined
-  /** Where the packet came from. */
-  readonly from?: Address | undefined
   /** Our own health score before this failed probe raised it. */
   readonly health?: number
-  /** All other members know it already, so it is not passed on. */
-  readonly quiet?: boolean
-  /** Its table has at least this many further members that are new here. */
-  readonly coming?: number
   /** This node has queued the rumor before the verdict. */
   readonly isSpread?: boolean
   /** Called when the rumor has been sent often enough. */
@@ -113,8 +107,8 @@ function applyAlive(parts: Parts, verdict: Revived, origin: Origin): void {
   const check = before === 'dead' || before === 'left' ? checkOf(parts, member) : undefined
   if (check?.isVacant === true) forgetCheck(parts, check.seqNo)
   parts.joinFlood.noteProgram(member)
-  if (before === 'unknown' && isBatched(parts, origin)) holdJoin(parts, member)
-  else if (origin.quiet !== true) spreadAlive(parts, verdict)
+  const isTaken = before === 'unknown' && spreadsWithoutGossip(parts, member, origin)
+  if (!isTaken && origin.quiet !== true) spreadAlive(parts, verdict)
   if (before !== 'unknown') parts.timers.clear(`suspicion:${member.name}`)
   trace(parts, member, before, origin.how)
   if (before === 'suspect') {

@@ -99,6 +99,7 @@ export interface Port {
   readonly viewChecksum: ViewChecksum
   readonly exchanges: Exchanges
   readonly seeds: Seeds
+  readonly joinFlood: JoinFlood
   readonly questions: Questions
   /** Reasons why other members do not accept us or our events; changed by readiness-blockers.ts alone. */
   readonly obstacles: Map<Obstacle['kind'], Obstacle>
@@ -119,7 +120,6 @@ export interface Port {
 export interface Parts extends Port {
   readonly codec: PacketCodec
   readonly pendingPings: PendingPings
-  readonly joinFlood: JoinFlood
   /** How late the last tick was. */
   lagMs: Millis
   probe: ProbeRound | undefined

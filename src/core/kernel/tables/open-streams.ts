@@ -60,12 +60,16 @@ export type Purpose =
 export interface Exchange {
   readonly stream: StreamId
   readonly peer: Address
-  readonly purpose: Purpose
+  purpose: Purpose
   readonly reader: StreamReader
   isOpen: boolean
   /** When we dialled it, and when we saw it open and wrote our request. */
   readonly dialledMs?: number
   openedMs?: number
+  /** A join that has reported its timeout, and still takes an answer. */
+  isOverdue?: boolean
+  /** Our own incarnation when we wrote the request. */
+  incarnation?: number
   /** The first byte that has arrived. */
   firstByte?: number | undefined
   /** Set by a service that has answered, and waits until the asker ends the stream. */
@@ -87,6 +91,8 @@ export interface Merge {
   /** All other members know the content already. */
   readonly quiet: boolean
   next: number
+  /** Alive members of the table that were unknown here when the merge began. */
+  coming: number
   /** Rows of other members that were skipped because of their versions. */
   versionSkips: number
   others: number
@@ -136,6 +142,13 @@ export class Exchanges {
       if (exchange.purpose.kind === 'push-pull' && exchange.peer.equals(peer)) return exchange
     }
     return undefined
+  }
+
+  /** An overdue join to this address that has opened after this time. */
+  findOverdue(peer: Address, sinceMs: number): Exchange | undefined {
+    return this.#exchangeByStream
+      .values()
+      .find((one) => one.isOverdue && one.peer.equals(peer) && (one.openedMs ?? 0) > sinceMs)
   }
 
   get hasUnsentLeave(): boolean {

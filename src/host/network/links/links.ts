@@ -339,6 +339,8 @@ export class Links {
   }
 
   #claim(name: string): StreamId {
+    // A member refuses the link of a newcomer that it does not know yet.
+    this.#parts.commands.tell({ kind: 'introduce', name })
     const stream = this.#nextStream()
     this.#linkByStream.set(stream, this.#linkTo(name))
     this.paths.dialled(stream, name)
