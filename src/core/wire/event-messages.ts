@@ -17,12 +17,13 @@ import {
 } from './own-frame.ts'
 import { OWN_TAG } from './own-messages.ts'
 import { readName, writeName } from './state-parts.ts'
+import { BATCH_TYPE } from './table-messages.ts'
 
 const TYPE = {
   digest: 5,
   request: 6,
   repair: 7,
-  batch: 15,
+  batch: BATCH_TYPE,
   summary: 0x38,
   tcpRequest: 0x39,
   receipt: 0x3a,
@@ -240,13 +241,6 @@ export function encodeRepair({ more, starts, events }: Omit<EventRepair, 'kind'>
 
 /** The bytes of a batch besides its events. */
 export const BATCH_HEAD_BYTES = 2 + 4 + FRAME_CRC_BYTES
-
-/** The span of a batch without events, which heads a packet of joins; undefined for any other message. */
-export function spanOfEmptyBatch(payload: Uint8Array): number | undefined {
-  if (payload.length !== BATCH_HEAD_BYTES || payload[1] !== TYPE.batch) return undefined
-  const batch = decodeEventMessage(payload)
-  return typeof batch !== 'string' && batch.kind === 'batch' ? batch.span : undefined
-}
 
 export function encodeBatch(span: number, events: readonly Uint8Array[]): Uint8Array {
   const writer = beginFrame(TYPE.batch)

@@ -1,10 +1,16 @@
-// hearsay's own messages in the user state of a push/pull. They are sent only to members that
-// announce hearsay.
+// hearsay's own messages about member tables: those in the user state of a push/pull, and the head of
+// a packet of joins. They are sent only to members that announce hearsay.
 
 import type { ByteReader } from '../base/bytes.ts'
 import { PUSH_PULL_NODES_HARD_MAX } from './limits.ts'
 import { NODE_STATE, type NodeState } from './node-state.ts'
-import { beginFrame, decodeFrame, endFrame, type FrameReaders } from './own-frame.ts'
+import {
+  beginFrame,
+  decodeFrame,
+  endFrame,
+  FRAME_CRC_BYTES,
+  type FrameReaders,
+} from './own-frame.ts'
 
 const TYPE = { digest: 0x20, wanted: 0x21, referral: 0x22 } as const
 
@@ -39,4 +45,21 @@ function readChecksums(reader: ByteReader): readonly number[] {
     checksums.push(reader.u32() | 0)
   }
   return checksums
+}
+
+/** The type of a batch of events. One without events has only its span, and heads a packet of joins. */
+export const BATCH_TYPE = 15
+export const JOINS_HEAD_BYTES = 2 + 4 + FRAME_CRC_BYTES
+const HEAD_READERS: FrameReaders<number> = { [BATCH_TYPE]: (reader) => reader.u32() }
+
+export function encodeJoinsHead(span: number): Uint8Array {
+  const writer = beginFrame(BATCH_TYPE)
+  writer.u32(span)
+  return endFrame(writer)
+}
+
+/** Returns the span; undefined for any other message. */
+export function decodeJoinsHead(payload: Uint8Array): number | undefined {
+  const span = payload.length === JOINS_HEAD_BYTES && decodeFrame(payload, HEAD_READERS)
+  return typeof span === 'number' ? span : undefined
 }

@@ -1,17 +1,18 @@
-// Takes the packets in which joins travel along the tree; join-spread.ts sends them.
+// Takes the packets in which joins travel along the tree; join-sending.ts sends them.
 //
 // A newcomer is part of the tree as soon as its seed has answered, so packets can overtake its first table.
 // They wait for that table. Otherwise the newcomer would serve its subtree from a table that lacks it.
 
 import type { Address } from '../../base/address.ts'
-import { spanOfEmptyBatch } from '../../wire/event-messages.ts'
 import type { Alive, Message } from '../../wire/messages.ts'
 import { checkMessage } from '../../wire/semantics.ts'
+import { decodeJoinsHead } from '../../wire/table-messages.ts'
 import { drop, type Parts } from '../port/parts.ts'
 import { WHOLE_RING } from '../port/tree.ts'
 import type { Verdict } from '../swim/statements.ts'
 import type { JoinPacket } from '../tables/join-flood.ts'
-import { expectBatches, holdJoins, passJoinsOn } from './join-spread.ts'
+import { passJoinsOn } from './join-sending.ts'
+import { expectBatches, holdJoins } from './join-spread.ts'
 import { addressOf } from './name-checks.ts'
 import { applyVerdict } from './verdicts.ts'
 
@@ -20,7 +21,7 @@ const EARLY_MAX = 128
 /** Returns false for any other packet. */
 export function takeJoinPacket(parts: Parts, from: Address, messages: readonly Message[]): boolean {
   const [head] = messages
-  const span = head?.kind === 'user' ? spanOfEmptyBatch(head.payload) : undefined
+  const span = head?.kind === 'user' ? decodeJoinsHead(head.payload) : undefined
   if (span === undefined) return false
   const rows = messages.filter((message) => message.kind === 'alive')
   const packet = { from, span, rows, atMs: parts.now }
