@@ -12,8 +12,8 @@ const remove = (path: string) => rmSync(path, { recursive: true, force: true, ma
 beforeEach(async () => {
   const data = join(folder, 'hearsay', 'data')
   if (!existsSync(data)) return
-  const { foldersIn } = await import('../src/node/default-folder.ts')
+  const { foldersIn } = await import('../src/node/process-folder.ts')
   for (const group of readdirSync(data))
-    for (const one of await foldersIn(join(data, group))) if (!one.isInUse) remove(one.folder)
+    for (const one of await foldersIn([join(data, group)])) if (!one.isInUse) remove(one.folder)
 })
 afterAll(() => remove(folder))

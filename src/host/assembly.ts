@@ -243,7 +243,7 @@ function stateOf(
     onRequest: messenger.onRequest,
     memberView: (name) => machine.memberView(name),
     caughtUpMs: () => readiness.caughtUpMs,
-    mayBeSought: () => joining.mayMissMembers,
+    mayBeSought: () => joining.mayMissMembers || storage.mayBringValues === true,
     hasWaitedEnough: () => joining.hasWaitedEnough,
     wallOffsetMs: () => driver.wallOffsetMs,
     unixMs: () => reader.unixMs(),

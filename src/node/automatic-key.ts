@@ -17,22 +17,22 @@ import { NEW_FILE } from './sync-mode.ts'
 /** Flags that follow no link, and do not wait for the other end of a pipe. */
 const PLAIN = constants.O_RDONLY | (constants.O_NOFOLLOW ?? 0) | (constants.O_NONBLOCK ?? 0)
 
-/** Returns the key of the first folder that can keep it private, or the problem of each folder. */
+/** Returns the key of the first folder that can keep it private, if there is one, and the problem of each folder before it. */
 export async function automaticKey(
   folders: readonly string[] = [stateFolder(), temporaryStateFolder()],
-): Promise<{ readonly key: Uint8Array } | { readonly problem: string }> {
+): Promise<{ readonly key?: Uint8Array; readonly problems: readonly string[] }> {
   const problems: string[] = []
   for (const folder of new Set(folders)) {
     const file = join(folder, 'automatic.key')
     try {
       makeFolders(folder)
       if (!isThere(file)) await create(file)
-      return { key: await read(file) }
+      return { key: await read(file), problems }
     } catch (error) {
       problems.push(`${file}: ${codeOf(error) || (error as Error).message}`)
     }
   }
-  return { problem: problems.join('; ') }
+  return { problems }
 }
 
 async function create(file: string): Promise<void> {

@@ -18,7 +18,7 @@ import { messageOf } from '../host/base/thrown.ts'
 import type { Disk, Logger, OpenedDisk } from '../host/index.ts'
 import type { DiskDamage } from '../host/reports/activity/sources.ts'
 import { endsWithContainer } from './container.ts'
-import { DiskFile, syncFolder, writeWhole } from './disk-file.ts'
+import { DiskFile, syncAbove, syncFolder, writeWhole } from './disk-file.ts'
 import { isFolderTaken, lockFolder, type Unlock } from './folder-lock.ts'
 import { makeFolders, nearestFolder } from './folders.ts'
 import {
@@ -137,17 +137,10 @@ async function makeFolder(folder: string): Promise<string> {
   try {
     const first = makeFolders(folder)
     const path = await realpath(folder)
-    if (first !== undefined) await syncNew(path, dirname(await realpath(first)))
+    if (first !== undefined) await syncAbove(path)
     return path
   } catch (error) {
     throw unusable(folder, error)
-  }
-}
-
-/** Syncs the parents of new folders: without that, a power cut could remove the new names. */
-async function syncNew(path: string, last: string): Promise<void> {
-  for (let at = path; at !== last && at !== dirname(at); at = dirname(at)) {
-    await syncFolder(dirname(at))
   }
 }
 

@@ -3,12 +3,13 @@
 // So there is a complete file of that name at every moment. After a failure the end of the file is
 // unknown, so the next job must replace it.
 
-import { type BigIntStats, fdatasync, fsync } from 'node:fs'
+import { type BigIntStats, fdatasync, fsync, statSync } from 'node:fs'
 import { type FileHandle, open, rename, rm, stat } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import type { DiskJob } from '../core/index.ts'
 import { codeOf } from '../host/base/thrown.ts'
 import type { Disk } from '../host/index.ts'
+import { attempt } from './folders.ts'
 import { APPEND, CAN_FSYNC, NEW_FILE } from './sync-mode.ts'
 
 const ONLY_OURS = 0o600
@@ -121,6 +122,17 @@ async function moveOver(from: string, to: string): Promise<void> {
   }
 }
 
+/** Syncs the names that lead to a folder on its file system. Any of them may be new, also from another process. */
+export async function syncAbove(folder: string): Promise<void> {
+  const { dev } = await stat(folder)
+  const syncs: Promise<unknown>[] = []
+  for (let at = folder; at !== dirname(at); at = dirname(at)) {
+    if (attempt(() => statSync(dirname(at)).dev) !== dev) break
+    syncs.push(syncFolder(dirname(at)))
+  }
+  await Promise.all(syncs)
+}
+
 /** Errors where folders cannot be opened or synced, as on network drives and in some containers. */
 const NO_FOLDER_SYNC = new Set([
   'EINVAL',
@@ -131,6 +143,7 @@ const NO_FOLDER_SYNC = new Set([
   'EISDIR',
   'EACCES',
   'EPERM',
+  'EROFS',
 ])
 
 /**

@@ -74,11 +74,12 @@ export async function openNode(
   extras: OpenExtras = {},
 ): Promise<Node> {
   checkRuntime(process.versions)
-  const plan = await withProtection(withOwnIdentity(readOptions(options), hostname()))
+  const given = withOwnIdentity(readOptions(options), hostname())
+  const self = { name: given.name }
+  const logger = loggerOf(given.logger, () => self.name)
+  const plan = await withProtection(given, logger)
   throwIfAborted(plan.signal)
   const clock = nodeClock()
-  const self = { name: plan.name }
-  const logger = loggerOf(plan.logger, () => self.name)
   const opening: Opening = { plan, self, logger, clock, makeMachine, extras }
   // Before the sockets: the new generation must be stored before other members can see it.
   const place = await openPlace(opening)
@@ -106,13 +107,17 @@ async function openPlace({ plan, logger, clock }: Opening): Promise<Place> {
   const { core, hasAutomaticKey, name = '' } = plan
   const { dataDir, durability, store } = plan.state
   const { label = '', keyring = [] } = core
-  const shared = { durability, wallMs: clock.now() + clock.wallOffset(), logger }
+  const wallMs = () => clock.now() + clock.wallOffset()
+  const shared = { durability, logger }
   if (store !== undefined) return {}
-  if (dataDir !== undefined)
-    return { opened: await openDataFolder({ folder: dataDir, owner: { label, name }, ...shared }) }
+  if (dataDir !== undefined) {
+    const own = { folder: dataDir, owner: { label, name }, wallMs: wallMs() }
+    return { opened: await openDataFolder({ ...own, ...shared }) }
+  }
   if (durability === 'none') return { unstored: {} }
   return await openDefaultFolder({
     project: projectOf(label, hasAutomaticKey ? [] : keyring),
+    wallMs,
     ...shared,
   })
 }

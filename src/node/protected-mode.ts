@@ -5,17 +5,21 @@
 import type { Address } from '../core/index.ts'
 import { ofProcess } from '../host/base/copies.ts'
 import { configError } from '../host/base/texts.ts'
+import type { Logger } from '../host/index.ts'
 import { parseIp } from './address-text.ts'
 import { automaticKey } from './automatic-key.ts'
 import { nodeCrypto } from './builtins.ts'
 import { isLoopback } from './own-names.ts'
 import type { Plan } from './plan.ts'
 import { seedHost } from './resolve.ts'
+import { unusableHome } from './state-folder.ts'
 
 const TWO_STEPS =
   'give all members a key from `hearsay keygen` (keyring, HEARSAY_KEY), or set plaintext: true (--plaintext) if anyone who reaches the port may join'
 const ALLOW_FOLDER =
   'create the first of these folders, and name it in --allow-fs-read and --allow-fs-write'
+const OTHER_KEY =
+  'the usual automatic.key cannot be used, so this node takes another key, and cannot join processes that have that one; repair the file, set XDG_STATE_HOME, or pass a keyring'
 const STAYS = `a node without a key stays on this machine; ${TWO_STEPS}`
 const NEEDS_LABEL =
   'needed to join without a key, or all your projects on this machine form one cluster; give each project its own'
@@ -47,22 +51,29 @@ export function seedRefusal({ core }: Plan, { ip, host }: Address): string | und
 }
 
 /** Gives a protected node its address and its key. Rejects with `HEARSAY_CONFIG`. */
-export async function withProtection(plan: Plan): Promise<Plan> {
+export async function withProtection(plan: Plan, logger: Logger): Promise<Plan> {
   if (!plan.hasAutomaticKey) return plan
   const { bind, advertise, seeds, core } = plan
   const isIpv6 = seeds.length > 0 && seeds.every((seed) => seedHost(seed).includes(':'))
   const host = bind.host ?? advertise.host ?? (isIpv6 ? '::1' : '127.0.0.1')
-  return { ...plan, bind: { ...bind, host }, core: { ...core, keyring: [await keyFor(plan)] } }
+  return {
+    ...plan,
+    bind: { ...bind, host },
+    core: { ...core, keyring: [await keyFor(plan, logger)] },
+  }
 }
 
-async function keyFor({ seeds }: Plan): Promise<Uint8Array> {
-  const found = await automaticKey()
-  if ('key' in found) return found.key
+async function keyFor({ seeds }: Plan, logger: Logger): Promise<Uint8Array> {
+  const { key, problems } = await automaticKey()
+  const home = unusableHome()
+  const problem = [...(home ? [`${home}: it cannot be written`] : []), ...problems].join('; ')
   // A node that joins nobody needs no file, as in a test on a read-only file system.
-  if (seeds.length === 0)
-    return Uint8Array.from(ofProcess('key without a file', () => nodeCrypto().randomBytes(32)))
-  const next = found.problem.includes('ERR_ACCESS_DENIED') ? ALLOW_FOLDER : TWO_STEPS
-  throw configError(
-    `keyring: not set, and the automatic key cannot be stored (${found.problem}); ${next}`,
-  )
+  if (key === undefined && seeds.length > 0) {
+    const next = problem.includes('ERR_ACCESS_DENIED') ? ALLOW_FOLDER : TWO_STEPS
+    throw configError(
+      `keyring: not set, and the automatic key cannot be stored (${problem}); ${next}`,
+    )
+  }
+  if (problem !== '') logger.warn({ problem }, OTHER_KEY)
+  return key ?? Uint8Array.from(ofProcess('key without a file', () => nodeCrypto().randomBytes(32)))
 }

@@ -1,11 +1,12 @@
 // Tests the data file where `node:fs` differs: on Windows, and under Yarn's Plug'n'Play.
 
 import { type BigIntStats, fdatasync, fsync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { open, stat } from 'node:fs/promises'
+import { open, rename, stat } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
 import { DiskFile } from '../../src/node/disk-file.ts'
+import { ProcessDisk } from '../../src/node/process-folder.ts'
 import { HAS_FOLDER_SYNC } from '../systems.ts'
 
 vi.mock('node:fs', { spy: true })
@@ -70,4 +71,24 @@ test('files and folders are synced by their descriptors if handles cannot sync',
 test('a sync that the system has failed is not repeated', async () => {
   handlesThrow(Object.assign(new Error('EIO'), { code: 'EIO' }))
   await expect(newFile()).rejects.toThrow('EIO')
+})
+
+test.runIf(HAS_FOLDER_SYNC)('an old folder goes only after the new names are synced', async () => {
+  const root = mkdtempSync(join(tmpdir(), 'hearsay-disk-'))
+  onTestFinished(() => rmSync(root, { recursive: true }))
+  const [old, group] = [mkdtempSync(join(root, 'old-')), join(root, 'group')]
+  const disk = new ProcessDisk(group, { label: '', path: '', packageName: '', keys: [] }, Date.now)
+  const steps: unknown[] = []
+  vi.mocked(open).mockImplementation(async (path, ...words) =>
+    Object.assign(await real.open(path, ...words), { sync: async () => void steps.push(path) }),
+  )
+  vi.mocked(rename).mockImplementation((from, to) => {
+    if (from === old) steps.push('removal')
+    return real.rename(from, to)
+  })
+  disk.merged.push(old)
+  await disk.run({ kind: 'replace', bytes: Uint8Array.of(1) })
+  await disk.close()
+  expect(steps).toEqual(expect.arrayContaining([root, group, dirname(disk.path)]))
+  expect(steps.at(-1)).toBe('removal')
 })

@@ -161,7 +161,11 @@ describe('the automatic key', () => {
     test.runIf(isPossible)(`comes from the next folder if its file ${what}`, async () => {
       const [spoilt, next] = [newFolder(), newFolder()]
       spoil(join(spoilt, 'automatic.key'))
-      expect(await automaticKey([spoilt])).toEqual({ problem: expect.stringContaining(spoilt) })
-      expect(await automaticKey([spoilt, next])).toEqual(await automaticKey([next]))
+      const problems = [expect.stringContaining(spoilt)]
+      expect(await automaticKey([spoilt])).toEqual({ problems })
+      expect(await automaticKey([spoilt, next])).toEqual({
+        ...(await automaticKey([next])),
+        problems,
+      })
     })
 })

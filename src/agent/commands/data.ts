@@ -2,7 +2,8 @@
 
 import { HearsayError } from '../../core/index.ts'
 import { backUp, salvageFolder } from '../../node/backup.ts'
-import { foldersOfProject, type ProcessFolder, removeFolder } from '../../node/default-folder.ts'
+import { foldersOfProject } from '../../node/default-folder.ts'
+import { type ProcessFolder, removeFolder } from '../../node/process-folder.ts'
 import { packageAround } from '../../node/project.ts'
 import { type CommandContext, type RunCommand, textFlag } from '../command.ts'
 import { CommandError, exits, reasonOf } from '../contract.ts'

@@ -69,7 +69,7 @@ async function keysOf(
   if (file !== undefined)
     return readKeys(file, io.platform).map((key) => new Uint8Array(Buffer.from(key, 'base64')))
   const found = hasAutomaticKey ? await automaticKey() : undefined
-  return found !== undefined && 'key' in found ? [found.key] : []
+  return found?.key ? [found.key] : []
 }
 
 function tell(done: Replay, name: string, { print, flags }: CommandContext): Exit {

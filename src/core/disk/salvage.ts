@@ -7,6 +7,7 @@ import { SHARED_CHANNEL } from '../state/feed-id.ts'
 import { leaseHolder, slotPlace } from '../state/lattices/index.ts'
 import { FileContents, type KeptCopy } from './contents.ts'
 import { readFrame } from './frames.ts'
+import { copyIdOf } from './joined-copies.ts'
 import { type DiskOwner, decodeRecord, type KeptEntry } from './records.ts'
 import { copyRecords, encodeSnapshot, LatestRows } from './snapshot.ts'
 import { hasTypeAt } from './torn-end.ts'
@@ -36,10 +37,9 @@ export function readPastDamage(bytes: Uint8Array, owner: DiskOwner): Remains {
 
 /** Whether the feeds `held` have seen each write that the feeds of a damaged file show. */
 export function holdsAll(held: readonly KeptCopy[], damaged: readonly KeptCopy[]): boolean {
-  const idOf = ({ name, generation }: KeptCopy) => `${generation} ${name}`
-  const copyById = new Map(held.map((copy) => [idOf(copy), copy]))
+  const copyById = new Map(held.map((copy) => [copyIdOf(copy), copy]))
   return damaged.every((copy) => {
-    const { base = 0, entries = [] } = copyById.get(idOf(copy)) ?? {}
+    const { base = 0, entries = [] } = copyById.get(copyIdOf(copy)) ?? {}
     const versionByKey = new Map(entries.map(({ key, version }) => [key, version]))
     const isSeen = ({ key, version }: KeptEntry) =>
       version <= Math.max(base, versionByKey.get(key) ?? 0)

@@ -41,6 +41,13 @@ export interface DamagedFile extends DiskDamage, Pick<FoundFile, 'onMerged'> {
   readonly error: HearsayError
 }
 
+/** The latest of the default folders that a node starts from. */
+export interface FoundState {
+  readonly folder: string
+  /** The Unix time at which its process last had the state of its cluster, to within an hour of its last change. */
+  readonly currentMs: number
+}
+
 /** An opened data folder. */
 export interface OpenedDisk {
   readonly disk: Disk
@@ -55,6 +62,7 @@ export interface OpenedDisk {
   /** Emptied when the node has taken them. */
   readonly found?: FoundFile[]
   readonly damaged?: DamagedFile[]
+  readonly latest?: FoundState | undefined
   /** It lies in the container's own file system. */
   readonly isTransient?: boolean
 }

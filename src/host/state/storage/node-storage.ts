@@ -4,6 +4,7 @@ import type { MemberView } from '../../../core/index.ts'
 import type { OpenedDisk } from './disk.ts'
 import { FolderStorage } from './folder-storage.ts'
 import { NoStorage, type Unstored } from './no-storage.ts'
+import { answerOldCopies } from './old-copy.ts'
 import type { StatePlan } from './state-options.ts'
 import { isPeer, type Storage } from './storage.ts'
 import { StoreStorage, type StoreStorageParts } from './store-storage.ts'
@@ -22,6 +23,7 @@ export function storageOf(given: NodeStorageParts) {
   let storage: Storage
   if (state?.store) storage = new StoreStorage({ ...parts, ...state, store: state.store })
   else storage = opened ? new FolderStorage(parts, opened) : new NoStorage(parts, unstored)
+  answerOldCopies(parts, () => (state?.store ? Number.POSITIVE_INFINITY : storage.storedMs))
   const memberSeen = (member: MemberView) => {
     if (!storage.isKeeping && unstored === undefined) return
     if (isPeer(member, config.name)) peers.add(member.name)

@@ -21,7 +21,11 @@ import type { StoredRows } from './stored-rows.ts'
 export interface Storage {
   /** Whether the stored state is here. Before that, this node is not ready and vouches for nothing. */
   readonly isComplete: boolean
-  /** Why it is not. */
+  /** Whether members that start now must wait for values that this node is about to merge. */
+  readonly mayBringValues?: boolean
+  /** The Unix time of the stored state from which this node has started, if a default folder had any. */
+  readonly storedMs?: number | undefined
+  /** Why it is not complete. */
   readonly lateText?: string | undefined
   /** The error for writes of shared values, while no member could keep them. */
   readonly refusal?: HearsayError | undefined

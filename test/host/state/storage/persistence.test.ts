@@ -11,7 +11,7 @@ import {
   type KeptRecord,
 } from '../../../../src/core/index.ts'
 import { FolderStorage } from '../../../../src/host/state/storage/folder-storage.ts'
-import type { StorageParts } from '../../../../src/host/state/storage/storage.ts'
+import type { OldCopyParts } from '../../../../src/host/state/storage/old-copy.ts'
 import { StoredRows } from '../../../../src/host/state/storage/stored-rows.ts'
 import { ManualClock } from '../../../../src/testing/manual-clock.ts'
 import { bufferBytes } from '../../../v8.ts'
@@ -62,7 +62,7 @@ function setUp(durability: Durability, hasPeers = () => true) {
   const tell = (command: Command) => void told.push(command)
   const parts = { clock, logger: loggerInto(lines), rows: new StoredRows(clock), hasPeers }
   const persistence = new FolderStorage(
-    { ...parts, commands: { tell } } as unknown as StorageParts,
+    { ...parts, commands: { tell } } as unknown as OldCopyParts,
     opened,
   )
   /** `waiting`, `kept` or the code of the error. */
