@@ -25,8 +25,9 @@ export class CountedMembers {
   /** Failures since the last update: the first of `#otherNames`, and later than all of `#gone`. */
   #newFailures = 0
   #size = 1
-  /** The same without short-lived members, and until when living members count as such. */
+  /** The same without short-lived members. */
   #lastingSize = 1
+  /** Until when living members count as short-lived; the earliest first. */
   readonly #shortLivedUntilMs = new Map<string, number>()
   /** When half of the members became a majority, while some are still missing. */
   #tieMs = Number.NEGATIVE_INFINITY
@@ -102,6 +103,7 @@ export class CountedMembers {
   drop(name: string, { hasLeft, aliveSinceMs, nowMs, keepMs }: Departure): void {
     this.#age(nowMs, keepMs)
     if (!this.#living.delete(name)) return
+    this.#shortLivedUntilMs.delete(name)
     const others = this.#otherNames.filter((one) => one !== name).slice(0, this.#size)
     this.#otherNames = hasLeft ? others : [name, ...others]
     if (!hasLeft) this.#newFailures++
@@ -126,6 +128,8 @@ export class CountedMembers {
     for (const { name } of gone) forgotten.delete(name)
     for (const name of this.#living) if (left.has(name)) this.#size--
     this.#living = new Set(living)
+    for (const name of this.#shortLivedUntilMs.keys())
+      if (!living.has(name)) this.#shortLivedUntilMs.delete(name)
     this.#newFailures = 0
     this.#gone = [...gone, ...forgotten.values()].sort((one, other) => other.sinceMs - one.sinceMs)
     this.#age(nowMs, keepMs)
@@ -133,7 +137,8 @@ export class CountedMembers {
 
   #age(nowMs: number, keepMs: number): void {
     for (const [name, untilMs] of this.#shortLivedUntilMs) {
-      if (nowMs >= untilMs || !this.#living.has(name)) this.#shortLivedUntilMs.delete(name)
+      if (nowMs < untilMs) break
+      this.#shortLivedUntilMs.delete(name)
     }
     const lasting = Math.max(this.#lastingSize, this.#living.size - this.#shortLivedUntilMs.size)
     this.#size = this.sizeAt(nowMs, keepMs)
