@@ -37,6 +37,13 @@ export function scheduleComparison(parts: Parts): void {
   timers.set('early-push-pull', now + delay, { kind: 'early-push-pull' })
 }
 
+/** Schedules a comparison for `atMs` at the earliest. Until then, tables differ by news that is on its way. */
+export function postponeComparison(parts: Parts, atMs: number): void {
+  scheduleComparison(parts)
+  const dueMs = parts.timers.dueAt('early-push-pull') ?? atMs
+  if (dueMs < atMs) parts.timers.set('early-push-pull', atMs, { kind: 'early-push-pull' })
+}
+
 /** Sends a member our view checksum. A stream is opened only if its own differs. */
 export function compareWith(parts: Parts, member: Member): void {
   if (deferToExchange(parts, member)) return

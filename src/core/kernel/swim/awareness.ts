@@ -113,6 +113,11 @@ export class Awareness {
     return nowMs - this.#lag.atMs < LAG_MEMORY_MS ? this.#lag.lengthMs : 0
   }
 
+  /** How much later an answer comes if the other member is as late as this node has just been. */
+  answerLagMs(nowMs: number): number {
+    return LAGS_PER_ANSWER * this.recentLagMs(nowMs)
+  }
+
   /**
    * The further time that a busy node gives each answer. Other members are probably busy too. Every member
    * handles every false suspicion, which makes all of them busier, so a large cluster can afford few.
