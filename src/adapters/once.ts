@@ -4,12 +4,17 @@
 import type { JobHistory } from '../host/api/history-api.ts'
 import type { Node } from '../host/api/node-api.ts'
 import type { Waiting } from '../host/api/waiting-api.ts'
-import { checkCount, checkFunction, checkText, readFlag } from '../host/base/arguments.ts'
+import {
+  checkCount,
+  checkFunction,
+  checkLease,
+  checkText,
+  readFlag,
+} from '../host/base/arguments.ts'
 import { ofProcess } from '../host/base/copies.ts'
 import { checkNames } from '../host/base/option-names.ts'
 import { checkNode } from '../host/base/texts.ts'
 import { codeOf } from '../host/base/thrown.ts'
-import { checkLease } from '../host/coordination/checks.ts'
 import { openRunsOf } from '../host/coordination/schedules/open-runs.ts'
 import { refusalOf } from './once/coordinated-tasks.ts'
 import { type Start, storedName } from './once/job-run.ts'

@@ -47,6 +47,11 @@ export const errorTable = {
           'Only if idempotent: the call has taken effect on this node, and spreads for as long as the node runs.',
         next: 'Run `hearsay doctor`, and look for [members that lack the value](troubleshooting/values.md).',
       },
+      unserved: {
+        cause: 'The request was never sent, or it still waited for its shard key or its turn.',
+        retry: 'Safe: no handler has got it, and none will.',
+        next: 'The message says what it waited for. Repeat it, or raise `timeoutMs`.',
+      },
       overloaded: {
         cause: 'Load shedding: the receiver expected to miss the deadline of the request.',
         retry: 'Safe after a pause: the handler did not run.',

@@ -62,12 +62,17 @@ export interface RequestType<In = Payload, AnswerIn = Payload, T = In, Answer = 
 }
 
 /** What `onRequest` takes beside the types of a request. */
-export interface HandlerOptions {
+export interface HandlerOptions<InTurn extends boolean = boolean> {
   /**
    * Runs the requests of each key in turn: the next begins when the last has ended, across all handlers with this option.
    * The handler then refuses requests without a key. Default false.
    */
-  readonly inTurn?: boolean | undefined
+  readonly inTurn?: InTurn | undefined
+  /**
+   * How long this member keeps a shard key without a renewal: 1 second to a day, by default 30 seconds. The handlers of a
+   * member share their leases, so the longest given time counts.
+   */
+  readonly leaseMs?: number | undefined
 }
 
 /** The options of a subscription that a loop reads. */
@@ -279,19 +284,25 @@ export interface NodeMessages {
   /**
    * Answers requests of this name with what the function returns. Returns a function that ends it. Each name has one
    * function; a second one is refused. The `signal` of a request aborts when its caller no longer waits.
-   * A request with a key also has the `ownership` of that key.
+   * A request with a key also has the `ownership` of that key, and so has each request of a handler with `inTurn`.
    * @example
    * const stop = node.onRequest('version', () => '1.2.3')
    * stop()
    */
-  readonly onRequest: <In = Payload, AnswerIn = Payload, T = In, Answer = AnswerIn>(
+  readonly onRequest: <
+    In = Payload,
+    AnswerIn = Payload,
+    T = In,
+    Answer = AnswerIn,
+    InTurn extends boolean = boolean,
+  >(
     name: string,
     answer: (
       message: TypedMessage<T> & {
         readonly signal: AbortSignal
         readonly ownership?: KeyOwnership | undefined
-      },
+      } & ([InTurn] extends [true] ? { readonly ownership: KeyOwnership } : unknown),
     ) => Uninferred<AnswerIn> | Promise<Uninferred<AnswerIn>>,
-    type?: RequestType<In, AnswerIn, T, Answer> & HandlerOptions,
+    type?: RequestType<In, AnswerIn, T, Answer> & HandlerOptions<InTurn>,
   ) => () => void
 }

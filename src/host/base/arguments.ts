@@ -215,6 +215,16 @@ export function checkNumber(
   throw configError(`${what}: ${expected} expected, got ${show(value)}`)
 }
 
+const LEASE_MS_MIN = 1000
+const LEASE_MS_MAX = 86_400_000
+
+export function checkLease({ leaseMs }: { readonly leaseMs?: number | undefined }): void {
+  if (leaseMs === undefined) return
+  const fits = (ms: number) => ms >= LEASE_MS_MIN && ms <= LEASE_MS_MAX
+  const expected = `${LEASE_MS_MIN} to ${LEASE_MS_MAX} ms (a day)`
+  checkNumber('leaseMs', leaseMs, { fits, expected })
+}
+
 /** Checks a filter for members. A misspelled filter would otherwise match no member. */
 export function checkFilter(filter: unknown): void {
   const { status = [], tags = {}, name, ...rest } = partsOf('filter', filter)

@@ -40,7 +40,7 @@ const NAMES = {
   keyStep: ['force', 'timeoutMs', 'signal'],
   messageType: ['codec', 'schema'],
   topic: ['codec', 'schema', 'receipts'],
-  requestType: ['codec', 'schema', 'answer', 'inTurn'],
+  requestType: ['codec', 'schema', 'answer', 'inTurn', 'leaseMs'],
   subscribe: ['signal', 'bufferSize'],
   'subscribe with a listener': ['signal'],
   map: ['codec', 'schema', 'ttlMs'],

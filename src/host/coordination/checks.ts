@@ -1,17 +1,12 @@
 // Checks the arguments of `once`, `claim`, `lock`, `acquire`, `holder` and `singleton`.
 
-import type {
-  ClaimOptions,
-  LeaseOptions,
-  LockOptions,
-  OnceOptions,
-  SingletonOptions,
-} from '../api/once-api.ts'
+import type { ClaimOptions, LockOptions, OnceOptions, SingletonOptions } from '../api/once-api.ts'
 import type { Waiting } from '../api/waiting-api.ts'
 import {
   checkCount,
   checkFilter,
   checkFunction,
+  checkLease,
   checkName,
   checkNumber,
   configError,
@@ -25,8 +20,6 @@ import { CLAIM_MS_MAX, KEY_LENGTH_MAX } from './leases/protocol/claim-messages.t
 
 /** Leaves room for the prefix that keeps locks apart from jobs. */
 const LOCK_LENGTH_MAX = 1000
-const LEASE_MS_MIN = 1000
-const LEASE_MS_MAX = 86_400_000
 
 export function checkClaim(key: string, options: ClaimOptions): void {
   checkJobKey('claim', key, options)
@@ -93,13 +86,4 @@ export function checkSingleton(name: unknown, run: unknown, options: SingletonOp
   checkCount('quorum', quorum)
   checkLease({ leaseMs })
   if (tags !== undefined) checkFilter({ tags })
-}
-
-export function checkLease({ leaseMs }: LeaseOptions): void {
-  if (leaseMs === undefined) return
-  const fits = (ms: number) => ms >= LEASE_MS_MIN && ms <= LEASE_MS_MAX
-  checkNumber('leaseMs', leaseMs, {
-    fits,
-    expected: `${LEASE_MS_MIN} to ${LEASE_MS_MAX} ms (a day)`,
-  })
 }

@@ -298,7 +298,10 @@ function makeShards(
   const sets = new HandlerSets({ selfName, handlers, memberViews })
   const shards = new Shards({ leases, providers, sets, reportAbsence }, parts.allowsSplit)
   keyed.keeper = shards
-  providers.leases = { problem: () => leases.council.problem, leaseMs: LEASE_MS }
+  providers.leases = {
+    problem: () => leases.council.problem,
+    leaseMs: () => handlers.leaseMs ?? LEASE_MS,
+  }
   return shards
 }
 

@@ -129,7 +129,10 @@ function checkOutcome(world: World, call: Call<Message>, runner: Run | undefined
     world.report('delivery', call, `has the answer ${value.text} of ${value.from}`)
   if (runner && causeOf(error) === 'no-listener')
     world.report('delivery', call, `finds no handler, but ran at ${runner.id}`)
-  if (causeOf(error) === 'HEARSAY_TIMEOUT') world.judge('late request does not start')
+  if (runner && causeOf(error) === 'unserved')
+    world.report('delivery', call, `is called unserved, but ran at ${runner.id}`)
+  if (['HEARSAY_TIMEOUT', 'unserved'].includes(causeOf(error) ?? ''))
+    world.judge('late request does not start')
 }
 
 /** The offers that the caller can reach, and that overlap with the time in which news reaches it. A relay takes a keyed request to another worker. */

@@ -37,8 +37,12 @@ export abstract class Wait<T> implements Settle<T> {
     this.#settle = settle
   }
 
-  /** The name of the awaited thing in the error of a timeout, and how far the wait came. */
-  protected abstract describe(): readonly [what: string | undefined, late?: string | undefined]
+  /** The name of the awaited thing in the error of a timeout, how far the wait came, and the `reason`. */
+  protected abstract describe(): readonly [
+    what: string | undefined,
+    late?: string | undefined,
+    reason?: string | undefined,
+  ]
 
   protected abstract undo(): void
 
@@ -69,10 +73,10 @@ export abstract class Wait<T> implements Settle<T> {
 
   expire(): void {
     if (this.hasEnded) return
-    const [what, late] = this.describe()
+    const [what, late, reason] = this.describe()
     if (what === undefined) return this.resolve(TIME_UP as T)
     const text = `${what}: not within ${Math.round(this.#timeoutMs)} ms${late === undefined ? '' : `: ${late}`}`
-    this.reject(new HearsayError('HEARSAY_TIMEOUT', text))
+    this.reject(new HearsayError('HEARSAY_TIMEOUT', text, reason === undefined ? {} : { reason }))
   }
 
   #end(): Settle<T> | undefined {

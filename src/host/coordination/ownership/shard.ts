@@ -32,7 +32,7 @@ const OPEN_TO_ALL_MS = 2000
 /** A holder that has just passed a request on has released the lease. So many votes may still find its claim. */
 const VOTES_BESIDE_RELEASE = 4
 const LOST =
-  'this member has lost the lease of its shard keys; check the network, and look for blocks of over 15 s'
+  'this member has lost the lease of its shard keys; check the network, or raise leaseMs of onRequest to twice the longest block of this process'
 
 export interface ShardParts {
   readonly leases: Leases
@@ -213,7 +213,7 @@ export class Shard {
 
   /** A new tenure includes the other keyed handlers that have this owner. So it also excludes a member with another set. */
   #bidFor(request: KeyedCall | undefined, skipped: Set<unknown>, signal: AbortSignal): Bid {
-    const { sets } = this.#parts
+    const { providers, sets } = this.#parts
     const names = new Set(request && [request.name])
     const isNew = request !== undefined && this.#tenure === undefined
     if (isNew) {
@@ -224,7 +224,7 @@ export class Shard {
     }
     const [name = ''] = request ? names : (this.#tenure?.leaseByName.keys() ?? [])
     return {
-      call: { kind: 'request', name, signal },
+      call: { kind: 'request', name, signal, leaseMs: providers.leases.leaseMs() },
       group: this.#group,
       tags: this.#tags,
       names: [...names].sort(),

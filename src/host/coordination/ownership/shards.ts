@@ -10,7 +10,7 @@ import type { Lease } from '../leases/caller/lease.ts'
 import { Shard, type ShardParts } from './shard.ts'
 
 /** All leases are renewed together, just before any would renew itself. They then share their messages. */
-const RENEW_MS = 0.9 * RENEW_SHARE * LEASE_MS
+const TOGETHER_SHARE = 0.9 * RENEW_SHARE
 
 export class Shards implements ShardKeeper {
   readonly #parts: ShardParts
@@ -105,7 +105,8 @@ export class Shards implements ShardKeeper {
     const { clock } = this.#parts.leases.host
     if (!this.#isRenewing) {
       this.#isRenewing = true
-      this.#renewal.set(clock.now() + RENEW_MS)
+      const leaseMs = Math.min(LEASE_MS, this.#parts.providers.leases.leaseMs())
+      this.#renewal.set(clock.now() + TOGETHER_SHARE * leaseMs)
       this.#wallOffsetMs = clock.wallOffset()
       this.#inTimeUntilMs = Number.POSITIVE_INFINITY
     }

@@ -11,7 +11,12 @@ export interface Failure extends ErrorSummary {
   readonly invalid?: boolean
   /** The handler is overloaded, and did not run. The request had waited for this time. */
   readonly refusedAfterMs?: Millis | undefined
+  /** Beside `refusedAfterMs`: the cause is no overload. The request has waited for its key or its turn until its time was nearly over. */
+  readonly isUnserved?: boolean | undefined
 }
+
+/** The `reason` of a timeout if no handler has got the request, and none will. */
+export const UNSERVED = 'unserved'
 
 /** The error for the caller. Its `cause` stands for the error that the handler threw. */
 export function remoteError(failure: Failure, from: string): HearsayError {
@@ -28,12 +33,13 @@ export function readFailure({ kind, payload }: Envelope): Failure {
   const text = payloadText(payload)
   if (kind === KIND.failure) return { message: text }
   try {
-    const { message, code, invalid, refusedAfterMs } = JSON.parse(text)
+    const { message, code, invalid, refusedAfterMs, isUnserved } = JSON.parse(text)
     return {
       message: String(message),
       code: sendableCode(code),
       invalid: invalid === true,
       refusedAfterMs: typeof refusedAfterMs === 'number' ? refusedAfterMs : undefined,
+      isUnserved: isUnserved === true,
     }
   } catch {
     return { message: text }

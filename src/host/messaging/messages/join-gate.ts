@@ -41,9 +41,9 @@ export class JoinGate {
     return this.#opened.promise
   }
 
-  /** Makes a call now, or after the join with the rest of its time. */
-  pass<T>(sizeBytes: number, waiting: Waiting, call: (waiting: Waiting) => Promise<T>): Promise<T> {
-    return this.isOpen ? call(waiting) : this.#hold(sizeBytes, waiting, call)
+  /** Makes a call now, or after the join with the rest of its time. A timeout before that has this `reason`. */
+  pass<T>(sizeBytes: number, waiting: Waiting, call: Call<T>['call'], reason?: string): Promise<T> {
+    return this.isOpen ? call(waiting) : this.#hold({ sizeBytes, waiting, call, reason })
   }
 
   /** Whether a read from memory has the answer of the cluster. */
@@ -60,15 +60,12 @@ export class JoinGate {
     throw new HearsayError('HEARSAY_NOT_READY', `${call}: ${text}`)
   }
 
-  #hold<T>(
-    sizeBytes: number,
-    waiting: Waiting,
-    call: (waiting: Waiting) => Promise<T>,
-  ): Promise<T> {
+  #hold<T>(call: Call<T>): Promise<T> {
+    const { sizeBytes, waiting } = call
     const refusal = this.waiting.add(sizeBytes)
     if (refusal !== undefined) return Promise.reject(refusal)
     return new Promise((resolve, reject) => {
-      const held = new HeldCall(this.#heldParts, { sizeBytes, waiting, call }, { resolve, reject })
+      const held = new HeldCall(this.#heldParts, call, { resolve, reject })
       this.#held.add(held)
       held.limit(this.#parts.clock, { ...waiting, timeoutMs: waiting.timeoutMs ?? JOIN_MS })
     })
@@ -97,6 +94,7 @@ interface Call<T> {
   readonly sizeBytes: number
   readonly waiting: Waiting
   readonly call: (waiting: Waiting) => Promise<T>
+  readonly reason: string | undefined
 }
 
 class HeldCall<T> extends Wait<Promise<T>> {
@@ -120,7 +118,7 @@ class HeldCall<T> extends Wait<Promise<T>> {
   }
 
   protected describe() {
-    return ['joining the cluster', this.#parts.lateText()] as const
+    return ['joining the cluster', this.#parts.lateText(), this.#call?.reason] as const
   }
 
   protected undo(): void {

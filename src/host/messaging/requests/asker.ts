@@ -105,6 +105,17 @@ export class Asker implements RequestEvents {
     return this.#providers.leases.problem()
   }
 
+  nameOf(member: string): string {
+    return member === this.#parts.sender.selfName ? 'the handler on this member' : member
+  }
+
+  /** The next stream does not carry a withdrawn message, but the present one would. */
+  staysHere({ isWritten, request, state, to }: Attempt): boolean {
+    const { links, sender } = this.#parts
+    const isQueued = state === 'sent' && !isWritten && to !== sender.selfName
+    return isQueued && !isInternal(request.name) && !Number.isFinite(links.silentMs(to))
+  }
+
   silentOwner({ group, key, name }: Lane): string | undefined {
     return this.#providers.silentOwner(name, key.tags, group)
   }
@@ -125,6 +136,10 @@ export class Asker implements RequestEvents {
       return attempt.request.resolve(message)
     }
     const failure = readFailure(envelope)
+    if (failure.isUnserved) {
+      attempt.state = 'unserved'
+      return attempt.request.expire()
+    }
     if (failure.refusedAfterMs !== undefined) {
       attempt.tookMs = Number.POSITIVE_INFINITY
       // The request cannot have waited for so long, so the member misjudges our clock.
@@ -208,11 +223,11 @@ export class Asker implements RequestEvents {
     this.#lanes.delete(request)
     if (attempt === undefined) return this.unrouted.delete(request)
     this.#forgetAttempt(request)
-    if (attempt.state !== 'taken') return
-    this.#cancel(attempt)
+    if (attempt.state === 'taken') this.#cancel(attempt)
+    const isLate = attempt.state === 'taken' && this.#parts.clock.now() >= request.deadlineMs
+    if (!(isLate || attempt.state === 'unserved') || isInternal(request.name)) return
     // Only adds the member to the finding. `Requests` counts the error.
-    if (this.#parts.clock.now() < request.deadlineMs || isInternal(request.name)) return
-    const late = (lane && this.silentOwner(lane)) ?? attempt.to
+    const late = this.nameOf((lane && this.silentOwner(lane)) ?? attempt.to)
     this.#parts.activity.faults.count('request', `no answer from ${late}`, 0)
   }
 

@@ -34,6 +34,8 @@ import { isUrgent } from './urgent.ts'
 
 /** A handler does not start this shortly before the deadline: the way there and back takes time too. */
 export const MARGIN_MS = 5
+/** The time that a refusal gets to reach its caller before the deadline, beside the round trip. */
+const REFUSAL_MS = 50
 
 export interface HandlersParts {
   readonly activity: Activity
@@ -52,6 +54,7 @@ export interface Handler {
   /** A full queue takes its answers too. */
   readonly isControl?: boolean | undefined
   readonly inTurn?: boolean | undefined
+  readonly leaseMs?: Millis | undefined
 }
 
 /** A request of another member. */
@@ -79,6 +82,7 @@ interface Registered {
   readonly serve: (request: Asked) => boolean
   readonly isUrgent: boolean
   readonly inTurn: boolean
+  readonly leaseMs: Millis | undefined
   readonly shedder: LoadShedder
   runs: number
   ends: number
@@ -112,6 +116,12 @@ export class Handlers {
     return this.#registeredByName.get(name)?.inTurn === true
   }
 
+  /** The handlers share the leases of their keys, so the longest given time counts. */
+  get leaseMs(): Millis | undefined {
+    const given = [...this.#registeredByName.values()].flatMap(({ leaseMs }) => leaseMs ?? [])
+    return given.length === 0 ? undefined : Math.max(...given)
+  }
+
   names(): readonly string[] {
     return [...this.#registeredByName.keys()]
   }
@@ -127,7 +137,16 @@ export class Handlers {
     const serve = this.#parts.bindContext?.(run) ?? run
     const inTurn = handler.inTurn === true
     const shedder = new LoadShedder()
-    const registered = { name, serve, inTurn, isUrgent: isUrgent(name), shedder, runs: 0, ends: 0 }
+    const registered = {
+      name,
+      serve,
+      inTurn,
+      leaseMs: handler.leaseMs,
+      isUrgent: isUrgent(name),
+      shedder,
+      runs: 0,
+      ends: 0,
+    }
     this.#registeredByName.set(name, registered)
     this.#onChange(name)
     return () => {
@@ -178,7 +197,7 @@ export class Handlers {
   /** False if the handler does not run. A keyed request may have waited here. */
   begin(request: Asked, hasWaited = false): boolean {
     const { name, from, isTimed, run, timeoutMs } = request
-    const { clock, links, sender } = this.#parts
+    const { clock } = this.#parts
     const registered = this.#registeredByName.get(name)
     if (registered === undefined) return false
     if (registered.inTurn && run.ownership === undefined) {
@@ -189,13 +208,23 @@ export class Handlers {
     const atMs = hasWaited ? clock.now() : request.atMs
     const waitedMs = request.waitedMs + atMs - request.atMs
     if (this.#isExpired(name, waitedMs, timeoutMs)) return false
-    const wayMs = from === sender.selfName ? 0 : links.paths.lateness.roundTrips.usualMs(from)
-    const leftMs = timeoutMs - waitedMs - wayMs - MARGIN_MS
+    const leftMs = timeoutMs - waitedMs - this.#roundTripMs(from) - MARGIN_MS
     const { ends, runs, shedder } = registered
     request.arrival = { atMs, timeoutMs, leftMs, waitedMs, runs: runs + 1, ends }
     if (!shedder.refuses(request.arrival)) return registered.serve(request)
     this.refuse(request, waitedMs)
     return false
+  }
+
+  /** Until when a refusal still reaches the caller in time. That shortens no request by more than a quarter. */
+  lastWordMs({ atMs, from, timeoutMs, waitedMs }: Asked): Millis {
+    const wayMs = Math.min(timeoutMs / 4, REFUSAL_MS + this.#roundTripMs(from))
+    return atMs - waitedMs + timeoutMs - wayMs
+  }
+
+  #roundTripMs(member: string): Millis {
+    const { links, sender } = this.#parts
+    return member === sender.selfName ? 0 : links.paths.lateness.roundTrips.usualMs(member)
   }
 
   /** Refuses a request as overloaded. */
@@ -326,7 +355,9 @@ export class Handlers {
         isUrgent(name) ? UNAWAITED_URGENT : UNAWAITED,
         'control',
       )
-    if (failure.code === undefined && !failure.invalid) return send(KIND.failure, failure.message)
+    const { code, invalid, refusedAfterMs } = failure
+    const isPlain = code === undefined && !invalid && refusedAfterMs === undefined
+    if (isPlain) return send(KIND.failure, failure.message)
     send(KIND.error, failure)
   }
 }

@@ -8,6 +8,8 @@ import { BoundedMap } from '../../../core/base/bounded-map.ts'
 import type { KeyOwnership } from '../../api/ownership-api.ts'
 import { inMicrotask } from '../../base/async/waiting.ts'
 import { COST_BYTES } from '../../base/budget.ts'
+import type { Clock } from '../../base/clock.ts'
+import { Deadlines, type Expiring } from '../../base/deadline.ts'
 import { failureOf } from '../../base/failure.ts'
 import { groupOfHash } from '../../base/key-groups.ts'
 import { reasonOf } from '../../network/links/errors.ts'
@@ -15,7 +17,7 @@ import { type MessageLimits, QueueSize } from '../../network/links/limits.ts'
 import { UNAWAITED } from '../../network/links/outgoing.ts'
 import { cutText } from '../../network/links/slab.ts'
 import { encodeEnvelope, KIND, type Route } from '../messages/envelope.ts'
-import type { Failure } from '../messages/failure.ts'
+import { type Failure, UNSERVED } from '../messages/failure.ts'
 import { encodeHeaders } from '../messages/headers.ts'
 import { ReceivedMessage } from '../messages/message.ts'
 import type { Asker } from './asker.ts'
@@ -24,6 +26,12 @@ import { type Move, type Note, readNote } from './routes.ts'
 
 /** The lanes of one caller whose moves are remembered. An earlier one has long had all its requests back. */
 const MOVED_LANES_MAX = 4096
+const NOT_BEGUN: Failure = {
+  message: 'the request has waited for its key or its turn, and no handler has got it; try again',
+  refusedAfterMs: 0,
+  isUnserved: true,
+}
+const GIVEN_UP = new Error(NOT_BEGUN.message)
 const DECLINED: Move = { why: 'declined' }
 
 export interface ShardKeeper {
@@ -34,6 +42,7 @@ export interface ShardKeeper {
 
 export interface KeyedCallsParts {
   readonly selfName: string
+  readonly clock: Clock
   readonly limits: MessageLimits
   readonly handlers: Handlers
   readonly asker: Asker
@@ -105,7 +114,10 @@ export class KeyedCalls {
 }
 
 /** One keyed request that has not begun. */
-export class KeyedCall {
+export class KeyedCall implements Expiring {
+  /** While it waits: the last moment at which its caller can still learn that no handler has got it. */
+  deadlineMs = 0
+  heapIndex = 0
   readonly note: Note
   /** Grows with each arrival. */
   readonly order: number
@@ -157,7 +169,15 @@ export class KeyedCall {
       this.#endWait()
       onGone()
     }
+    this.deadlineMs = parts.handlers.lastWordMs(this.#asked)
+    Deadlines.of(parts.clock).add(this)
     return true
+  }
+
+  expire(): void {
+    if (!this.#isWaiting) return
+    this.#calls.parts.handlers.fail(this.#asked, NOT_BEGUN)
+    this.#asked.run.abort(GIVEN_UP)
   }
 
   /** Calls `onEnd` in a microtask after the end of the handler, or without an argument if that does not run. */
@@ -192,6 +212,7 @@ export class KeyedCall {
     if (!this.#isWaiting) return
     this.#isWaiting = false
     this.#asked.run.onAbort = undefined
+    Deadlines.of(this.#calls.parts.clock).remove(this)
     this.#calls.queue.remove(this.#asked.message.payload.length)
     this.#calls.parts.handlers.unfollow(this.#asked)
   }
@@ -200,6 +221,7 @@ export class KeyedCall {
 /** The caller gets the error of the handler as if it had asked the owner itself. */
 function relayedFailure(error: unknown): Failure {
   const reason = reasonOf(error)
+  if (reason === UNSERVED) return NOT_BEGUN
   if (reason === 'failed') return failureOf((error as Error).cause)
   const refusedAfterMs = reason === 'overloaded' ? 0 : undefined
   return { ...failureOf(error), invalid: reason === 'invalid', refusedAfterMs }

@@ -8,6 +8,7 @@ import type { Alarm } from '../../base/clock.ts'
 import { isInternal } from '../../base/reserved-names.ts'
 import type { Receipt } from '../../network/links/outgoing.ts'
 import type { Route } from '../messages/envelope.ts'
+import { UNSERVED } from '../messages/failure.ts'
 import type { ReceivedMessage } from '../messages/message.ts'
 import type { AnswerTimes } from './answer-times.ts'
 import type { Move, Tags } from './routes.ts'
@@ -37,13 +38,17 @@ export interface Content {
 export const bytesOf = ({ payload, encodedHeaders }: Content): number =>
   payload.length + (encodedHeaders?.length ?? 0)
 
-const KEY_ADVICE =
-  'the handler is slow, or the last owner of the key is silent and keeps it for up to 30 s; try again'
+const UNTIL_LEASE = 'is silent and keeps it until its lease ends, by default within 30 s; try again'
+const KEY_ADVICE = `the handler is slow, or the last owner of the key ${UNTIL_LEASE}`
 
 export interface RequestEvents {
   taken(attempt: Attempt): void
   refused(attempt: Attempt, error: unknown): void
   ended(request: OpenRequest): void
+  /** Names the receiver of an attempt in a text about its missing answer. */
+  nameOf(member: string): string
+  /** Whether an attempt has not left this node, and will not once its request has ended. */
+  staysHere(attempt: Attempt): boolean
   /** Why keys may have no owner now, with the next step. */
   keyProblem(): string | undefined
   /** The member for whose lease the requests of a lane may be waiting. */
@@ -117,15 +122,18 @@ export class OpenRequest extends Wait<ReceivedMessage> {
 
   protected describe() {
     const idle = this.lane ? 'no member serves its key' : 'no member has a handler for it'
-    const late = this.attempt ? `no answer from ${this.attempt.to}` : idle
-    if (this.lane === undefined) return [`request ${this.name}`, late] as const
+    const { attempt, events, lane } = this
+    const late = attempt ? `no answer from ${events.nameOf(attempt.to)}` : idle
+    const isUnserved = !attempt || attempt.state === 'unserved' || events.staysHere(attempt)
+    const why = lane === undefined ? late : this.#whyKeyIsLate(lane, late)
+    return [`request ${this.name}`, why, isUnserved ? UNSERVED : undefined] as const
+  }
+
+  #whyKeyIsLate(lane: Lane, late: string): string {
     const problem = this.events.keyProblem()
-    const owner = problem === undefined ? this.events.silentOwner(this.lane) : undefined
-    const why =
-      owner === undefined
-        ? `${late}; ${problem ?? KEY_ADVICE}`
-        : `${owner}, the last owner of its key, is silent and keeps it for up to 30 s; try again`
-    return [`request ${this.name}`, why] as const
+    const owner = problem === undefined ? this.events.silentOwner(lane) : undefined
+    if (owner === undefined) return `${late}; ${problem ?? KEY_ADVICE}`
+    return `${owner}, the last owner of its key, ${UNTIL_LEASE}`
   }
 
   protected undo(): void {
@@ -145,8 +153,9 @@ export class Attempt implements Receipt {
   /** It carries its deadline, and can be cancelled. */
   isTimed = false
   route: Route | undefined
-  /** `recalled`: it was never written. `over`: it was answered, or its session has ended. */
-  state: 'sent' | 'recalled' | 'uncertain' | 'taken' | 'over' = 'sent'
+  isWritten = false
+  /** `recalled`: it was never written. `unserved`: its member gave it up before the handler began. `over`: it was answered, or its session has ended. */
+  state: 'sent' | 'recalled' | 'uncertain' | 'taken' | 'unserved' | 'over' = 'sent'
 
   constructor(request: OpenRequest, to: string, number: number, sentMs: Millis) {
     this.sentMs = sentMs
@@ -162,10 +171,13 @@ export class Attempt implements Receipt {
 
   /** A key waits for its owner, as a request to a named member does. */
   takesDetour(): boolean {
-    const { hasNext, target } = this.request
-    if (!hasNext || typeof target === 'string' || target.key !== undefined) return false
+    if (!this.request.hasNext) return false
     this.state = 'recalled'
     return true
+  }
+
+  noteWritten(): void {
+    this.isWritten = true
   }
 
   noteUncertain(): void {

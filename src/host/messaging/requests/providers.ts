@@ -61,12 +61,12 @@ interface Group {
 export interface KeyLeases {
   /** Why none can be granted now, with the next step. */
   readonly problem: () => string | undefined
-  /** The longest time for which a silent owner keeps its keys. */
-  readonly leaseMs: Millis
+  /** The longest time for which a silent owner keeps its keys, if it has the options of this node. */
+  readonly leaseMs: () => Millis
 }
 
 export class Providers {
-  leases: KeyLeases = { problem: () => undefined, leaseMs: 0 }
+  leases: KeyLeases = { problem: () => undefined, leaseMs: () => 0 }
   /** Set once the application has asked for owners among them. */
   onChange: ((member: string) => void) | undefined
   readonly #parts: ProvidersParts
@@ -113,9 +113,9 @@ export class Providers {
 
   /** The member that owned a group of keys until it fell silent, if its lease may still last. */
   silentOwner(name: string, tags: RequestTarget['tags'], group: number): string | undefined {
-    const { clock, members, memberView } = this.#parts
+    const { clock, members, memberView, selfName } = this.#parts
     const mayHold = ({ hasCrashed, sinceMs, status }: MemberView) =>
-      status === 'dead' && !hasCrashed && clock.now() < sinceMs + this.leases.leaseMs
+      status === 'dead' && !hasCrashed && clock.now() < sinceMs + this.leases.leaseMs()
     const known = this.#groupOf(name, tags)
     if (known.withSilent === undefined) {
       const silent = members().filter((view) => mayHold(view) && passes(view, { tags: tags ?? {} }))
@@ -123,7 +123,7 @@ export class Providers {
       known.withSilent = new Rendezvous(views.map((view) => view.name))
     }
     const owner = memberView(known.withSilent.first(placeOf(group)) ?? '')
-    if (owner === undefined) return undefined
+    if (owner === undefined || owner.name === selfName) return undefined
     const isSilent =
       owner.status === 'alive' ? this.isAvoided(owner.name) : owner.status === 'suspect'
     return isSilent || mayHold(owner) ? owner.name : undefined

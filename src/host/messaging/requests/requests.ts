@@ -11,7 +11,14 @@ import type {
   TypedMessage,
 } from '../../api/messages-api.ts'
 import type { Waiting } from '../../api/waiting-api.ts'
-import { checkFunction, checkWaiting, configError, readFlag, show } from '../../base/arguments.ts'
+import {
+  checkFunction,
+  checkLease,
+  checkWaiting,
+  configError,
+  readFlag,
+  show,
+} from '../../base/arguments.ts'
 import type { Settle } from '../../base/async/waiting.ts'
 import { exactJson } from '../../base/json.ts'
 import { namedError } from '../../base/named-error.ts'
@@ -33,6 +40,7 @@ import {
   MOVABLE,
   NO_ANSWER,
 } from '../messages/envelope.ts'
+import { UNSERVED } from '../messages/failure.ts'
 import { encodeHeaders } from '../messages/headers.ts'
 import type { JoinGate } from '../messages/join-gate.ts'
 import type { ReceivedMessage } from '../messages/message.ts'
@@ -102,6 +110,7 @@ export class Requests {
     this.keyed = new KeyedCalls({
       selfName,
       limits: parts.limits,
+      clock: parts.clock,
       handlers: this.#handlers,
       asker: this.#asker,
       isLeaving: () => this.#offers.hasEnded,
@@ -159,7 +168,12 @@ export class Requests {
     const asking =
       gate.isOpen || isInternal(name) || to === sender.selfName
         ? this.#asker.ask(to, question, waiting)
-        : gate.pass(bytesOf(question), waiting, (rest) => this.#asker.ask(to, question, rest))
+        : gate.pass(
+            bytesOf(question),
+            waiting,
+            (rest) => this.#asker.ask(to, question, rest),
+            UNSERVED,
+          )
     const answer = answerFormat ? decoded(asking, answerFormat) : asking
     return end ? counted(answer, { name, signal: waiting.signal }, end, isError) : answer
   }
@@ -219,6 +233,7 @@ export class Requests {
     checkFunction('answer', answer)
     checkType('requestType', type)
     const inTurn = readFlag('inTurn', type ?? {})
+    checkLease(type ?? {})
     if (this.#handlers.has(name) && !isInternal(name))
       throw configError(
         `handler ${show(given)}: this node has one with that name; choose another name, or first call the function that onRequest has returned`,
@@ -230,6 +245,7 @@ export class Requests {
       format,
       encode,
       inTurn,
+      leaseMs: type?.leaseMs,
       onError: this.#parts.onError,
     })
   }

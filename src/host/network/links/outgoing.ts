@@ -36,6 +36,8 @@ export interface Receipt extends Settle<void> {
   readonly isUrgent?: boolean
   /** The sender has given the message up, so it is not queued, and a new stream does not carry it. */
   readonly isWithdrawn?: boolean
+  /** Called when its first byte is written. */
+  noteWritten?(): void
   /** Called before `reject` if the message may have arrived all the same. */
   noteUncertain?(): void
   /** Asked of an unwritten message when the path breaks. True rejects it at once, so that it can go another way. */
@@ -56,6 +58,12 @@ interface Item {
   /** When its first byte was written in this session. */
   writtenMs: Millis | undefined
   refused: NotTakenReason | undefined
+}
+
+function noteWritten(item: Item, nowMs: Millis): void {
+  if (item.writtenMs !== undefined) return
+  item.writtenMs = nowMs
+  item.settle.noteWritten?.()
 }
 
 export class Outgoing {
@@ -187,7 +195,7 @@ export class Outgoing {
     this.#offset = other.#offset
     for (let i = this.#next; i < (this.#offset > 0 ? next + 1 : next); i++) {
       const item = this.#items[i]
-      if (item !== undefined) item.writtenMs ??= nowMs
+      if (item !== undefined) noteWritten(item, nowMs)
     }
     this.#next = next
   }
@@ -239,7 +247,7 @@ export class Outgoing {
     while (at < target.length) {
       const item = this.#items[this.#next]
       if (item === undefined) return
-      item.writtenMs ??= nowMs
+      noteWritten(item, nowMs)
       at = this.#write(item.parcel, target, at)
     }
   }

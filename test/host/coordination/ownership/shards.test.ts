@@ -144,7 +144,7 @@ test.each(['its process was paused', 'its machine was suspended'])(
       cluster.freeze('n2', 40_000)
       await cluster.run(39_000)
     }
-    expect(await cluster.complete(codeOf(cluster.edit(owner, { key })))).toBe('HEARSAY_TIMEOUT')
+    expect(await cluster.complete(codeOf(cluster.edit(owner, { key })))).toBe('unserved')
     expect(cluster.runs).toHaveLength(1)
   },
 )
@@ -177,7 +177,7 @@ test('a kill moves the keys of that member within two seconds, and no others', a
 })
 
 test.each([
-  [undefined, 'HEARSAY_TIMEOUT'],
+  [undefined, 'unserved'],
   ['allow', 'answered'],
 ] as const)(
   'with splitBrain %s, a request on the smaller side is: %s',
@@ -346,7 +346,7 @@ test('inTurn runs the requests of a key one by one, other keys beside them, and 
   ]
   expect(await cluster.complete(Promise.all(calls.map(codeOf)))).toEqual([
     'answered',
-    'HEARSAY_TIMEOUT',
+    'unserved',
     'answered',
     'answered',
   ])
