@@ -207,3 +207,14 @@ test('an async condition and an invalid loss cause errors', async () => {
   const names = [null] as unknown as string[]
   await expect(simCluster({ nodes: names })).rejects.toThrow('names must be strings')
 })
+
+test('the first node has seeds, so it is not ready before a second fixed seed runs', async () => {
+  await using cluster = await simCluster({ nodes: 2, seeds: 'fixed' })
+  for (const node of cluster.nodes) await cluster.complete(node.leave())
+  const first = cluster.start('n1')
+  await expect(cluster.complete(first.ready({ timeoutMs: 20_000 }))).rejects.toThrow('not within')
+  const second = await cluster.add('n2')
+  await cluster.complete(first.lock('migrate', () => {}))
+  await cluster.complete(second.leave())
+  expect(await cluster.complete(first.ready(), { withinMs: 10 })).toEqual({ size: 1, alone: true })
+})

@@ -80,7 +80,7 @@ export interface SimClusterOptions {
   readonly delayMs?: Millis
   /**
    * What locks and jobs learn from the seeds. `'name'` is like `join: 'dns:…'`: it lists each running node, and an ended one for 30 s more.
-   * `'fixed'` is like a list of the first three nodes. Default `'name'`.
+   * `'fixed'` is like a list of the first three nodes, so a node that restarts alone waits for one of them. Default `'name'`.
    */
   readonly seeds?: 'name' | 'fixed'
   /** The option `splitBrain` of all nodes. */

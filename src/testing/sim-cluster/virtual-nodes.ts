@@ -226,23 +226,29 @@ export class VirtualNodes {
     'leaveTimeoutMs' | 'logger' | 'logsMembers' | 'resolve' | 'seeds' | 'listedBy'
   > {
     const { plan } = this.#parts
-    const seeds = this.running()
-      .filter(({ options }) => options.outboundOnly !== true)
-      .slice(0, SEEDS)
-      .map((entry) => entry.name)
     return {
       logger: logger === undefined ? errorsOnly(name) : loggerOf(logger, () => name),
       logsMembers: isObject(logger),
       leaveTimeoutMs: leaveTimeoutMs ?? LEAVE_TIMEOUT_MS,
-      seeds,
+      seeds: this.#seedsOf(name),
       listedBy: plan.seeds === 'name' ? [SERVICE] : plan.names.slice(0, SEEDS),
       resolve: this.#resolve,
     }
   }
 
+  /** A node that finds none running has seeds too, as in production. */
+  #seedsOf(name: string): readonly string[] {
+    const { names, seeds } = this.#parts.plan
+    const listed = this.running().filter((entry) => this.isListed(entry))
+    if (listed.length > 0) return listed.slice(0, SEEDS).map((entry) => entry.name)
+    return seeds === 'fixed' || this.#entries.size === 0 ? names.slice(0, SEEDS) : [name]
+  }
+
   /** Resolves seeds, which are the names of nodes, whether these run or not. */
   readonly #resolve: ResolveSeeds = async (seeds) => {
     if (seeds[0] === SERVICE) return this.#list()
+    // Nodes that start in the same moment get their addresses first.
+    if (seeds.some((seed) => !this.#entries.has(seed))) await Promise.resolve()
     const known = seeds.map((seed) => ({ seed, entry: this.#entries.get(seed) }))
     return {
       targets: known.flatMap(({ seed, entry }) =>
