@@ -33,7 +33,7 @@ const ISOLATED = [
 ]
 /** The tests of adapters whose result depends on the versions of the packages. */
 const BY_VERSION =
-  '{limits,next-servers,originals,planned-time,postgres,refused-schedules,schedulers,warnings}'
+  '{limits,next-servers,originals,planned-time,postgres,postgres-guest,refused-schedules,schedulers,warnings}'
 const BUILDS = 'test/interop/support/builds.ts'
 const ONE_BY_ONE = { fileParallelism: false }
 

@@ -20,7 +20,10 @@ const STARTS_A_ROUND = 10
 const KEYS_A_NODE = 10_000
 const PG = fileURLToPath(new URL('../../../bench/state/pg/', import.meta.url))
 
-type Pool = Parameters<typeof postgresStore>[0] & { end(): Promise<void> }
+type Pool = Parameters<typeof postgresStore>[0] & {
+  query(text: string, values: unknown[]): Promise<unknown>
+  end(): Promise<void>
+}
 type State = NonNullable<NodeOptions['state']>
 
 const start = (state: State, label = 'bench', seeds: readonly Node[] = []) =>
@@ -119,7 +122,7 @@ export async function measureColdStart(rounds: number, keys: number): Promise<vo
     times.push(performance.now() - fromMs)
     const found = node.state.map('values').keys().length
     await node.leave()
-    if (at === rounds) await pool.query('DELETE FROM hearsay_state WHERE label = $1', [label])
+    if (at === rounds) await pool.query('DELETE FROM hearsay_store.state WHERE label = $1', [label])
     await pool.end()
     if (found !== keys) throw new Error(`the node has ${found} of ${keys} keys`)
   }

@@ -48,7 +48,7 @@ export async function serve(signal) {
     schedule?.stop()
     setTimeout(() => server.closeAllConnections(), 10_000).unref() // for requests that never end
     await new Promise((done) => server.close(done))
-    await node.leave() // it writes to the database, so end no pool before
+    await node.leave()
   }
 }
 

@@ -1,7 +1,7 @@
 // A database for `state.store` that lives in memory, and so outlasts the nodes of a virtual cluster.
 
 import { concatAll } from '../core/index.ts'
-import type { Post, StateStore } from '../host/api/store-api.ts'
+import type { Post, StateStore, StoredLog } from '../host/api/store-api.ts'
 
 const POSTS_MAX = 1000
 
@@ -13,7 +13,12 @@ export interface VirtualStore extends StateStore {
   readonly calls: number
   /** The size of all that it holds. */
   readonly bytes: number
+  /** Returns a function that undoes all later writes, as a restore does, or a failover to a replica that lags. */
+  backUp(): () => void
 }
+
+/** The snapshot of a log, and its later parts. */
+type Logs = Map<string, StoredLog[]>
 
 /**
  * Makes a store for tests. Nodes that get the same one find each other's state in it, also after all have stopped.
@@ -24,8 +29,8 @@ export interface VirtualStore extends StateStore {
  * await using cluster = await simCluster({ nodes: 3, options })
  */
 export function virtualStore(): VirtualStore {
-  const logsByLabel = new Map<string, Map<string, Uint8Array[]>>()
-  const postsByLabel = new Map<string, readonly Post[]>()
+  let logsByLabel = new Map<string, Logs>()
+  let postsByLabel = new Map<string, readonly Post[]>()
   let calls = 0
   const answer = () => {
     if (store.isDown) throw new Error('the virtual store is down')
@@ -37,7 +42,7 @@ export function virtualStore(): VirtualStore {
   }
   const logsOf = (label: string) => {
     answer()
-    const logs = logsByLabel.get(label) ?? new Map<string, Uint8Array[]>()
+    const logs: Logs = logsByLabel.get(label) ?? new Map()
     logsByLabel.set(label, logs)
     return logs
   }
@@ -48,20 +53,41 @@ export function virtualStore(): VirtualStore {
     },
     get bytes() {
       const parts = [...logsByLabel.values()].flatMap((logs) => [...logs.values()].flat())
-      return parts.reduce((sum, { length }) => sum + length, 0)
+      return parts.reduce((sum, { bytes }) => sum + bytes.length, 0)
+    },
+    backUp() {
+      const [logs, posts] = [copyOf(logsByLabel), new Map(postsByLabel)]
+      return () => {
+        logsByLabel = copyOf(logs)
+        postsByLabel = new Map(posts)
+      }
     },
     read: async (label, except) =>
       [...logsOf(label)]
         .filter(([id]) => id !== except)
-        .map(([id, parts]) => ({ id, parts: parts.length, bytes: concatAll(parts) })),
-    async begin(label, { id, bytes }, merged) {
-      const logs = logsOf(label).set(id, [bytes])
+        .map(([id, parts]) => ({
+          ...{ id, parts: parts.length, keys: parts[0]?.keys },
+          bytes: concatAll(parts.map(({ bytes }) => bytes)),
+        })),
+    async begin(label, log, merged) {
+      const logs = logsOf(label).set(log.id, [log])
       for (const end of merged) if (logs.get(end.id)?.length === end.parts) logs.delete(end.id)
     },
-    append: async (label, { id, bytes }) => logsOf(label).get(id)?.push(bytes) !== undefined,
-    post: async (label, post) =>
-      void postsByLabel.set(label, [...postsOf(label), post].slice(-POSTS_MAX)),
+    async append(label, part) {
+      const parts = logsOf(label).get(part.id)
+      return parts?.length === part.parts - 1 && parts.push(part) > 0
+    },
+    has: async (label, { id, parts }) => logsOf(label).get(id)?.length === parts,
+    async post(label, post) {
+      const others = postsOf(label).filter(({ id }) => id !== post.id)
+      postsByLabel.set(label, [...others, post].slice(-POSTS_MAX))
+    },
     posts: async (label) => postsOf(label),
   }
   return store
+}
+
+function copyOf(logsByLabel: ReadonlyMap<string, Logs>): Map<string, Logs> {
+  const copy = (logs: Logs) => new Map([...logs].map(([id, parts]) => [id, [...parts]]))
+  return new Map([...logsByLabel].map(([label, logs]) => [label, copy(logs)]))
 }

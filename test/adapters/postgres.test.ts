@@ -1,48 +1,34 @@
 // `hearsay/postgres` against a real server behind PgBouncer in transaction mode, with real processes.
 
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { postgresStore } from '../../src/adapters/postgres.ts'
 import { Random } from '../../src/core/index.ts'
 import type { Post } from '../../src/host/api/store-api.ts'
 import { Postgres } from '../examples/postgres/server.ts'
+import { LAST } from '../interop/support/builds.ts'
 import { loopback } from '../interop/support/place.ts'
 import { Program } from '../interop/support/program.ts'
 import { until } from '../interop/support/waiting.ts'
+import { startBouncer } from './support/bouncer.ts'
 import { load, PROJECT } from './support/project.ts'
 
 const WAIT_MS = 90_000
 const server = new Postgres()
-const folder = mkdtempSync(join(tmpdir(), 'hearsay-bouncer-'))
 const database = { host: loopback(238, 100), port: 6432, user: 'shop', database: 'postgres' }
 const random = new Random(7)
-let bouncer: Program
+let stopBouncer: () => Promise<void>
 let members: Program[] = []
 let starts = 0
 
 beforeAll(async () => {
   await server.create()
-  const settings = `[databases]\n* = host=${server.env.PGHOST} user=shop\n[pgbouncer]\nlisten_addr = ${database.host}
-unix_socket_dir =\nauth_type = any\npool_mode = transaction\ndefault_pool_size = 2\nserver_login_retry = 1\nquery_wait_timeout = 3\n`
-  writeFileSync(join(folder, 'pgbouncer.ini'), settings)
-  // PgBouncer refuses to run as root.
-  const user = process.getuid?.() === 0 ? ['--user', 'nobody'] : []
-  process.env.PATH += ':/usr/sbin'
-  bouncer = new Program('pgbouncer', 'pgbouncer', [...user, join(folder, 'pgbouncer.ini')])
-  await until(
-    'PgBouncer runs (apt-get install pgbouncer)',
-    () => bouncer.grep(/process up/).length > 0,
-    WAIT_MS,
-  )
+  stopBouncer = await startBouncer(server, database.host)
 })
 afterEach(() => stop('SIGKILL'))
 afterAll(async () => {
-  await bouncer.stop()
+  await stopBouncer()
   await server[Symbol.asyncDispose]()
-  rmSync(folder, { recursive: true })
 })
 
 /** Starts members that join each other, at the places from `first` on. */
@@ -119,7 +105,7 @@ test.each([
     await expectKept(label, all)
     expect(
       await server.query(
-        `SELECT count(*) FROM hearsay_state WHERE label = '${label}' AND part = 1`,
+        `SELECT count(*) FROM hearsay_store.state WHERE label = '${label}' AND part = 1`,
       ),
     ).toEqual(['1'])
   },
@@ -136,7 +122,7 @@ test('a cluster goes on through a crash of the database, and a cold start waits 
     'the writer has caught up',
     () =>
       server
-        .query("SELECT 1 FROM pg_stat_activity WHERE query LIKE 'WITH%'")
+        .query("SELECT 1 FROM pg_stat_activity WHERE query LIKE '/* hearsay %WITH head%'")
         .then(({ length }) => length > 0),
     WAIT_MS,
   )
@@ -161,10 +147,28 @@ test('the changes of both sides of a split are kept', async () => {
   await expectKept('split', programs)
 })
 
+test.each([
+  ['in one cluster', true],
+  ['on both sides of a split', false],
+])('members of the last release and of this one, %s, lose nothing', async (label, isJoined) => {
+  const old = start(label, 2, { dist: LAST })
+  await atWork(old)
+  // Upgraded members grant no claim while an old one lives.
+  const more = { claims: false, ...(isJoined && { join: `${loopback(238, 1)}:7946` }) }
+  const upgraded = start(label, 2, more, 11)
+  await atWork([...upgraded, ...old])
+  await atWork([...upgraded, ...old])
+  await old[0]?.stop('SIGTERM')
+  await atWork([...upgraded, ...old.slice(1)])
+  await stop('SIGTERM')
+  await expectKept(label, [...old, ...upgraded])
+  expect(await server.query("SELECT to_regclass('hearsay_state') IS NULL")).toEqual(['t'])
+})
+
 test('a log that has grown is not deleted, one that is deleted takes no part, and labels stay apart', async () => {
   const pool = new (load('pg').Pool)(database)
   const store = postgresStore(pool)
-  const [label, bytes] = ["o'; DROP TABLE hearsay_state; --", Uint8Array.of(0, 255)]
+  const [label, bytes] = ["o'; DROP TABLE hearsay_store.state; --", Uint8Array.of(0, 255)]
   const logsOf = async (name: string) =>
     (await store.read(name, '')).map(({ id, parts }) => `${id} ${parts}`)
   for (const name of [label, 'other']) await store.begin(name, { id: 'a', parts: 1, bytes }, [])
@@ -174,7 +178,18 @@ test('a log that has grown is not deleted, one that is deleted takes no part, an
   await store.begin(label, { id: 'c', parts: 1, bytes }, [{ id: 'a', parts: 2 }])
   expect(await store.append(label, { id: 'a', parts: 3, bytes })).toBe(false)
   expect([await logsOf(label), await logsOf('other')]).toEqual([['b 1', 'c 1'], ['a 1']])
-  await pool.end()
+  await store.release?.()
+})
+
+test('a log that has lost a part takes no later one, and keeps the digests of its keys', async () => {
+  const store = postgresStore(new (load('pg').Pool)(database))
+  const [bytes, keys] = [Uint8Array.of(1), ['one', 'other']]
+  await store.begin('lost', { id: 'a', parts: 1, bytes, keys }, [])
+  expect(await store.append('lost', { id: 'a', parts: 3, bytes })).toBe(false)
+  const answers = [1, 2].map((parts) => store.has('lost', { id: 'a', parts }))
+  expect(await Promise.all(answers)).toEqual([true, false])
+  expect(await store.read('lost', '')).toMatchObject([{ id: 'a', parts: 1, keys }])
+  await store.release?.()
 })
 
 test('a post is no log, and goes after ten minutes', async () => {
@@ -184,9 +199,11 @@ test('a post is no log, and goes after ten minutes', async () => {
   await store.post('posts', old)
   expect([await store.posts('posts'), await store.posts('other')]).toEqual([[old], []])
   expect(await store.read('posts', 'own')).toEqual([])
-  await server.query("UPDATE hearsay_state SET parts = parts - 11 WHERE label = 'posts'")
+  await server.query("UPDATE hearsay_store.state SET parts = parts - 11 WHERE label = 'posts'")
   expect(await store.posts('posts')).toEqual([])
   await store.post('posts', fresh)
-  expect(await server.query("SELECT part FROM hearsay_state WHERE label = 'posts'")).toEqual(['2'])
-  await pool.end()
+  expect(await server.query("SELECT part FROM hearsay_store.state WHERE label = 'posts'")).toEqual([
+    '2',
+  ])
+  await store.release?.()
 })

@@ -1,4 +1,4 @@
-// The database of a storm: a virtual store that can be down or slow, and the record of those periods.
+// The database of a storm: a virtual store that can be down or slow or lose commits, and the record of those periods.
 
 import type { StateStore } from 'hearsay/postgres'
 import { type SimCluster, virtualStore } from 'hearsay/testing'
@@ -14,7 +14,10 @@ const RETRY_MS = 1500
 export class Database {
   /** When a write may have been delayed. */
   readonly troubles: Period[] = []
+  /** When it has lost commits. */
+  readonly lossesMs: number[] = []
   readonly #inner = virtualStore()
+  readonly #empty = this.#inner.backUp()
   /** Each present slowness delays a call on its way there, and on its way back. */
   readonly #delays = new Set<() => Promise<void>>()
   #outages = 0
@@ -24,6 +27,7 @@ export class Database {
     read: (...given) => this.#call(() => this.#inner.read(...given)),
     begin: (...given) => this.#call(() => this.#inner.begin(...given)),
     append: (...given) => this.#call(() => this.#inner.append(...given)),
+    has: (...given) => this.#call(() => this.#inner.has(...given)),
     post: (...given) => this.#call(() => this.#inner.post(...given)),
     posts: (...given) => this.#call(() => this.#inner.posts(...given)),
   }
@@ -45,6 +49,20 @@ export class Database {
     this.troubles.push({ fromMs: cluster.nowMs, toMs: cluster.nowMs + forMs + callMs + RETRY_MS })
     this.#delays.add(delay)
     cluster.after(forMs, () => this.#delays.delete(delay))
+  }
+
+  /** After this time, it fails over to a replica that has nothing from now on. No call fails. */
+  loseCommits(cluster: SimCluster, lagMs: number): void {
+    const restore = this.#inner.backUp()
+    cluster.after(lagMs, () => {
+      restore()
+      this.lossesMs.push(cluster.nowMs)
+    })
+  }
+
+  empty(cluster: SimCluster): void {
+    this.#empty()
+    this.lossesMs.push(cluster.nowMs)
   }
 
   async #call<T>(run: () => Promise<T>): Promise<T> {

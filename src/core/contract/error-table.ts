@@ -259,6 +259,14 @@ export const errorTable = {
         cause: 'The folder belongs to another name or label.',
         next: 'Use that name and label, or another folder.',
       },
+      'other-key': {
+        cause: 'The store has the state of this label only under other encryption keys.',
+        next: 'Give each cluster its own label, or [pass the state to the new key](state/postgresql.md#labels-and-keys).',
+      },
+      denied: {
+        cause: 'The role of the store lacks a right in the database.',
+        next: 'Let an administrator run the statements in the message.',
+      },
       damaged: {
         cause: 'A part of `hearsay.state` is unreadable, and no other member has its values.',
         next: 'Start such a member first, restore a backup, or [salvage the file](state/backup.md#salvage-a-damaged-file).',

@@ -32,8 +32,8 @@ export interface WriteQueueOptions {
   readonly fileBytes: number | undefined
   /** Records of this time are written together. */
   readonly groupMs?: number | undefined
-  /** The longest pause after a failure. */
-  readonly retryMsMax?: number | undefined
+  /** The pause after a failure. By default it doubles with each retry. */
+  readonly retryMs?: ((retries: number) => number) | undefined
 }
 
 /** The present contents of the file. */
@@ -53,7 +53,7 @@ export class WriteQueue {
   readonly #durability: Durability
   readonly #contents: Book
   readonly #groupMs: number
-  readonly #retryMsMax: number
+  readonly #retryMs: (retries: number) => number
   #waiting = new ByteWriter()
   #dueMs = Number.POSITIVE_INFINITY
   #mustSync = false
@@ -70,7 +70,7 @@ export class WriteQueue {
 
   constructor(options: WriteQueueOptions) {
     const { durability, book: contents, fileBytes, groupMs = GROUP_MS } = options
-    this.#retryMsMax = options.retryMsMax ?? Number.POSITIVE_INFINITY
+    this.#retryMs = options.retryMs ?? backOffMs
     this.#durability = durability
     this.#contents = contents
     this.#groupMs = groupMs
@@ -200,6 +200,6 @@ export class WriteQueue {
     this.#isFailing = true
     this.#waiting = new ByteWriter()
     this.#syncDueMs = Number.POSITIVE_INFINITY
-    this.#dueMs = nowMs + Math.min(backOffMs(this.#retries++), this.#retryMsMax)
+    this.#dueMs = nowMs + this.#retryMs(this.#retries++)
   }
 }

@@ -5,16 +5,25 @@
  * `hearsay/testing`. Only hearsay calls its methods, and they may change with any release.
  */
 export interface StateStore {
-  /** All logs of a cluster but one, as they were at one moment. */
-  read(label: string, except: string): Promise<readonly StoredLog[]>
-  /** Begins a log with its snapshot. In the same step, it deletes those of `merged` that still have so many parts. */
-  begin(label: string, log: StoredLog, merged: readonly LogEnd[]): Promise<void>
-  /** Adds the last part to a log. Resolves with false if that log has been deleted. */
-  append(label: string, part: StoredLog): Promise<boolean>
-  /** Keeps a short text for at least some minutes. */
-  post(label: string, post: Post): Promise<void>
+  /** All logs of a label but one. A log that is merged meanwhile comes itself, or as part of its successor. */
+  read(label: string, except: string, signal?: AbortSignal): Promise<readonly StoredLog[]>
+  /** Begins a log with its snapshot. Only then does it delete those of `merged` that still have so many parts. */
+  begin(
+    label: string,
+    log: StoredLog,
+    merged: readonly LogEnd[],
+    signal?: AbortSignal,
+  ): Promise<void>
+  /** Adds the last part to a log. Resolves with false if that log lacks an earlier part, or has been deleted. */
+  append(label: string, part: StoredLog, signal?: AbortSignal): Promise<boolean>
+  /** Whether a log has exactly so many parts. */
+  has(label: string, end: LogEnd, signal?: AbortSignal): Promise<boolean>
+  /** Keeps a short text for at least some minutes, in place of an earlier one with its id. */
+  post(label: string, post: Post, signal?: AbortSignal): Promise<void>
   /** The posts that it still keeps. */
-  posts(label: string): Promise<readonly Post[]>
+  posts(label: string, signal?: AbortSignal): Promise<readonly Post[]>
+  /** Closes its connection once the calls so far have ended. A later call opens another one. */
+  release?(): Promise<void>
 }
 
 /** What a member behind a partition tells the others. */
@@ -32,4 +41,6 @@ export interface LogEnd {
 /** A state file in a database, or its last part. */
 export interface StoredLog extends LogEnd {
   readonly bytes: Uint8Array
+  /** Digests of its writer's encryption keys. A log without them belongs to any cluster with its label. */
+  readonly keys?: readonly string[] | undefined
 }

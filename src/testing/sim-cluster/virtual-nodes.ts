@@ -271,8 +271,10 @@ function untilCrash(store: StateStore, hasCrashed: () => boolean): StateStore {
     read: (...given) => store.read(...given),
     begin: (...given) => (hasCrashed() ? Promise.resolve() : store.begin(...given)),
     append: (...given) => (hasCrashed() ? Promise.resolve(true) : store.append(...given)),
+    has: (...given) => (hasCrashed() ? Promise.resolve(true) : store.has(...given)),
     post: (...given) => (hasCrashed() ? Promise.resolve() : store.post(...given)),
     posts: (...given) => store.posts(...given),
+    ...(store.release && { release: store.release.bind(store) }),
   }
 }
 

@@ -1,10 +1,21 @@
 // A member with a store in PostgreSQL: node stored.mjs OPTIONS. It prints what it has found, and then each change that has resolved.
+// With `dist`, it runs another release.
 
-import { createNode } from 'hearsay'
-import { postgresStore } from 'hearsay/postgres'
+import { pathToFileURL } from 'node:url'
 import pg from 'pg'
 
-const { database, durability, writes, claimed = [], ...options } = JSON.parse(process.argv[2])
+const {
+  database,
+  dist,
+  durability,
+  writes,
+  claims = true,
+  claimed = [],
+  ...options
+} = JSON.parse(process.argv[2])
+const load = (name, file) => import(dist ? pathToFileURL(`${dist}/${file}`) : name)
+const { createNode } = await load('hearsay', 'index.js')
+const { postgresStore } = await load('hearsay/postgres', 'adapters/postgres.js')
 const pool = new pg.Pool(database)
 const node = await createNode({ ...options, state: { store: postgresStore(pool), durability } })
 const orders = node.state.map('orders')
@@ -22,7 +33,7 @@ for (let turn = 0; !isLeaving; turn++) {
     await orders.set(key, turn)
     if (turn % 3 === 0) await orders.delete(key)
     console.log(`${turn % 3 === 0 ? 'deleted' : 'set'} ${key}`)
-    if (turn % 5 === 0 && (await node.claim(key, DAY))) console.log(`claimed ${key}`)
+    if (claims && turn % 5 === 0 && (await node.claim(key, DAY))) console.log(`claimed ${key}`)
   } catch (error) {
     console.log(`failed ${error.code}`)
   }

@@ -226,12 +226,21 @@ export const SCENES: Record<string, (stage: Stage) => Promise<void> | void> = {
   },
 
   async './postgres'({ one, other }) {
-    const pool = { query: vi.fn(async () => ({ rows: [], rowCount: 1 })), on: vi.fn() }
+    const query = vi.fn(async (_: { text: string }) => ({ rows: [], rowCount: 1 }))
+    const ok = async () => {}
+    class Client {
+      query = query
+      connect = ok
+      end = ok
+      on = ok
+    }
+    const pool = { Client, options: {}, totalCount: 0, emit: ok, on: vi.fn() }
     one.postgres.postgresStore(pool)
     const options = { state: { store: other.postgres.postgresStore(pool) } }
     await using cluster = await one.testing.simCluster({ nodes: 1, options })
     await cluster.node('n1').state.map('flags').set('sale', true)
-    expect([pool.on.mock.calls.length, pool.query.mock.calls.length]).toEqual([1, 2])
+    const snapshots = query.mock.calls.filter(([{ text }]) => text.includes('bytes, keys) VALUES'))
+    expect([pool.on.mock.calls.length, snapshots.length]).toEqual([1, 1])
   },
 
   async './testing'({ one, other, seen }) {

@@ -81,7 +81,7 @@ export const STORE_FAILED = 'store'
 /** The next step after a failure with this code. */
 export function diskAdvice(failure: string): string {
   if (failure === STORE_FAILED)
-    return 'check the database and the pool of state.store, the node catches up by itself'
+    return 'check the database of state.store, the node catches up by itself'
   if (failure === HANGING) return 'check the disk or its mount, the node goes on once it answers'
   if (failure === 'ENOENT' || failure === 'ENOTDIR')
     return 'the file or its folder was deleted or unmounted; if the folder is missing, create or mount it, and the node writes all values again'

@@ -1,41 +1,52 @@
 // A database as the disk of a node. Its writer keeps a log there, which is a state file in parts.
 //
-// Several members may write at once, as in a partition, each into a log of its own. Invariant: a log is deleted only together
-// with the beginning of one whose writer has merged it, and only if it has not grown since. So no writer needs a lock.
+// Several members may write at once, as in a partition, each into a log of its own. Invariant: a log is deleted only after
+// the beginning of one whose writer has merged it, and only if it has not grown since. So no writer needs a lock.
+// A part is added only to a log that has all earlier ones. So each write notices a lost commit, and a snapshot repairs it.
 
+import { BACK_OFF_MS_MAX, BACK_OFF_MS_MIN, backOffMs } from '../../../core/base/back-off.ts'
 import {
   type DiskJob,
   HearsayError,
   holdsAll,
+  type Millis,
   readPastDamage,
   recover,
 } from '../../../core/index.ts'
-import type { LogEnd, StateStore, StoredLog } from '../../api/store-api.ts'
-import { wait } from '../../base/async/waiting.ts'
-import type { Clock } from '../../base/clock.ts'
-import { messageOf } from '../../base/thrown.ts'
-import { type Disk, STORE_FAILED } from './disk.ts'
+import type { LogEnd, StoredLog } from '../../api/store-api.ts'
+import { show } from '../../base/texts.ts'
+import type { Disk } from './disk.ts'
 import { absorb, type StorageParts, sharedBook } from './storage.ts'
+import type { StoreCalls } from './store-calls.ts'
 
-/** A call that ends later does no harm. */
-const CALL_MS = 20_000
+/** The pause between two probes is this share of the outage so far. A single member refuses writes during that pause. */
+const PAUSE_SHARE = 1 / 60
+
+interface Outage {
+  readonly sinceMs: Millis
+  /** The retries that have failed although their probe had succeeded. Each has moved the whole state. */
+  largeRetries: number
+  isProbed: boolean
+}
 
 export class StoreDisk implements Disk {
+  /** The pause after the last failure. */
+  retryMs: Millis = BACK_OFF_MS_MIN
+  onFailure: (() => void) | undefined
   readonly #parts: StorageParts
-  readonly #store: StateStore
-  readonly #newId: () => number
-  /** The log of this node; undefined after a failure, which may have left anything. */
+  readonly #calls: StoreCalls
+  /** The log of this node; undefined during a write, and after a failure, which may have left anything. */
   #own: LogEnd | undefined
   /** The logs that this node holds all of. */
   #merged: LogEnd[] = []
-  /** Another writer has taken the log over. To take that writer's log in turn would never end. */
+  /** The log is lost, perhaps to another writer. To take that writer's log in turn would never end. */
   #yields = false
   #isFresh = false
+  #outage: Outage | undefined
 
-  constructor(parts: StorageParts, store: StateStore, newId: () => number) {
+  constructor(parts: StorageParts, calls: StoreCalls) {
     this.#parts = parts
-    this.#store = store
-    this.#newId = newId
+    this.#calls = calls
   }
 
   /** Whether a snapshot would free other logs. */
@@ -45,8 +56,73 @@ export class StoreDisk implements Disk {
 
   /** Merges the logs of all other writers into this node. Resolves with the error for a log that cannot be read. */
   async load(): Promise<HearsayError | undefined> {
-    const { clock, config } = this.#parts
-    const logs = await answerOf(clock, this.#store.read(config.label, this.#own?.id ?? ''))
+    return await this.#merge((await this.#calls.read(this.#own?.id)).logs)
+  }
+
+  /** The same for a node that has no other source. It cannot know whether state under other keys is its own. */
+  async loadFirst(): Promise<HearsayError | undefined> {
+    const { logs, hasForeign } = await this.#calls.read()
+    if (logs.length > 0 || !hasForeign) return await this.#merge(logs)
+    const text = `state.store has the state of the label ${show(this.#parts.config.label)} under another key; give each cluster a label of its own, or start once with the old and the new key in keyring; without the old key, see docs/state/postgresql.md#labels-and-keys`
+    return new HearsayError('HEARSAY_DATA_DIR', text, { reason: 'other-key' })
+  }
+
+  /** Whether the database lacks a part that it has confirmed. A running or failed write finds that out by itself. */
+  async isLost(): Promise<boolean> {
+    const own = this.#own
+    if (own === undefined || (await this.#calls.has(own)) || this.#own !== own) return false
+    this.#yields = true
+    return true
+  }
+
+  prepare(): Promise<void> {
+    return this.#prepare().catch((error) => this.#fail(error))
+  }
+
+  run(job: DiskJob): Promise<void> {
+    return this.#run(job).catch((error) => this.#fail(error))
+  }
+
+  async close(): Promise<void> {}
+
+  async #prepare(): Promise<void> {
+    if (this.#outage !== undefined) {
+      await this.#calls.probe()
+      this.#outage.isProbed = true
+    }
+    if (!this.#isFresh && !this.#yields) await this.load()
+  }
+
+  async #run({ kind, bytes }: DiskJob): Promise<void> {
+    const own = this.#own
+    this.#own = undefined
+    this.#isFresh = false
+    if (kind === 'append' && own !== undefined) {
+      this.#own = await this.#calls.append(own, bytes)
+      this.#yields = this.#own === undefined
+      if (this.#yields) await this.#run({ kind: 'replace', bytes: sharedBook(this.#parts).file(0) })
+      return
+    }
+    const merged = this.#yields ? [] : [...this.#merged, ...(own ? [own] : [])]
+    this.#yields = false
+    this.#own = await this.#calls.begin(bytes, merged)
+    this.#merged = []
+    this.#outage = undefined
+  }
+
+  #fail(error: unknown): never {
+    const nowMs = this.#parts.clock.now()
+    this.#outage ??= { sinceMs: nowMs, largeRetries: 0, isProbed: false }
+    const { isProbed, sinceMs } = this.#outage
+    const leastMs = isProbed ? backOffMs(this.#outage.largeRetries++) : BACK_OFF_MS_MIN
+    this.retryMs = Math.max(leastMs, Math.min(BACK_OFF_MS_MAX, (nowMs - sinceMs) * PAUSE_SHARE))
+    this.#outage.isProbed = false
+    this.onFailure?.()
+    throw error
+  }
+
+  async #merge(logs: readonly StoredLog[]): Promise<HearsayError | undefined> {
+    const { clock } = this.#parts
     const merged: LogEnd[] = []
     const unreadable: StoredLog[] = []
     for (const log of logs) {
@@ -64,35 +140,6 @@ export class StoreDisk implements Disk {
     return unreadable.map((log) => this.#judgeUnreadable(log)).find((error) => error !== undefined)
   }
 
-  async prepare(): Promise<void> {
-    if (!this.#isFresh && !this.#yields) await this.load()
-  }
-
-  async run({ kind, bytes }: DiskJob): Promise<void> {
-    const [{ clock, config }, own] = [this.#parts, this.#own]
-    this.#own = undefined
-    this.#isFresh = false
-    if (kind === 'append' && own !== undefined) {
-      const end = { id: own.id, parts: own.parts + 1 }
-      this.#yields = !(await answerOf(clock, this.#store.append(config.label, { ...end, bytes })))
-      if (!this.#yields) this.#own = end
-      else await this.run({ kind: 'replace', bytes: sharedBook(this.#parts).file(0) })
-      return
-    }
-    const end = { id: this.#newId().toString(36), parts: 1 }
-    const merged = this.#yields ? [] : [...this.#merged, ...(own ? [own] : [])]
-    this.#yields = false
-    await answerOf(clock, this.#store.begin(config.label, { ...end, bytes }, merged))
-    this.#merged = []
-    this.#own = end
-  }
-
-  /** The next writer in this process begins a new log. */
-  close(): Promise<void> {
-    this.#isFresh = false
-    return Promise.resolve()
-  }
-
   #judgeUnreadable({ id, parts, bytes }: StoredLog): HearsayError | undefined {
     const { config, machine } = this.#parts
     const found = recover(bytes)
@@ -107,19 +154,5 @@ export class StoreDisk implements Disk {
             'is damaged; restore the table from a backup, or delete the rows of that log to start without its values',
           ]
     return new HearsayError('HEARSAY_DATA_DIR', `the log ${id} in state.store ${text}`, { reason })
-  }
-}
-
-/** Limits the wait for a call to the database, and gives its failures one code. */
-export async function answerOf<T>(clock: Clock, answer: Promise<T>): Promise<T> {
-  try {
-    return await wait<T>({
-      clock,
-      waiting: { timeoutMs: CALL_MS },
-      what: 'the answer of the database',
-      begin: ({ resolve, reject }) => void answer.then(resolve, reject),
-    })
-  } catch (cause) {
-    throw Object.assign(new Error(messageOf(cause)), { code: STORE_FAILED })
   }
 }

@@ -4,13 +4,12 @@
 // So the key is finished before its lease ends, and no call reads the database. The logs have the same rows, but only
 // together with all values.
 
-import type { MemberView, Millis, RowRecord } from '../../../core/index.ts'
-import type { StateStore } from '../../api/store-api.ts'
+import type { MemberView, Millis } from '../../../core/index.ts'
 import { Deadline } from '../../base/deadline.ts'
 import { messageOf } from '../../base/thrown.ts'
 import { warnEachMinute } from '../../base/warning-limit.ts'
 import type { StorageParts } from './storage.ts'
-import { answerOf } from './store-disk.ts'
+import type { StoreCalls } from './store-calls.ts'
 import type { Change } from './stored-rows.ts'
 
 const PAUSE_MS = 1000
@@ -18,12 +17,11 @@ const PAUSE_MS = 1000
 const PAUSE_SHARE = 1 / 60
 const SILENT_MS_MAX = 3_600_000
 const FAILED =
-  'state.store does not answer, so a job that ends behind a partition may run again; check the database and its pool'
+  'state.store does not answer, so a job that ends behind a partition may run again; check the database'
 
 export class StorePosts {
   readonly #parts: StorageParts
-  readonly #store: StateStore
-  readonly #newId: () => number
+  readonly #calls: StoreCalls
   readonly #isWriter: () => boolean
   readonly #next: Deadline
   readonly #silentMsByName = new Map<string, Millis>()
@@ -31,15 +29,9 @@ export class StorePosts {
   #knownIds: ReadonlySet<number> = new Set()
   #isBusy = false
 
-  constructor(
-    parts: StorageParts,
-    store: StateStore,
-    newId: () => number,
-    isWriter: () => boolean,
-  ) {
+  constructor(parts: StorageParts, calls: StoreCalls, isWriter: () => boolean) {
     this.#parts = parts
-    this.#store = store
-    this.#newId = newId
+    this.#calls = calls
     this.#isWriter = isWriter
     this.#next = new Deadline(parts.clock, () => void this.#exchange())
   }
@@ -86,19 +78,17 @@ export class StorePosts {
   }
 
   async #post(): Promise<void> {
-    const { clock, config, rows } = this.#parts
+    const { clock, rows } = this.#parts
     this.#unsent = this.#unsent.filter(([, { untilMs }]) => untilMs > clock.now())
     const records = this.#unsent.map(rows.recordOf)
-    const post = { id: this.#newId() % 2 ** 31, text: JSON.stringify(records) }
-    await answerOf(clock, this.#store.post(config.label, post))
+    await this.#calls.post(records)
     this.#unsent.splice(0, records.length)
   }
 
   async #read(): Promise<void> {
-    const { clock, config, rows } = this.#parts
-    const posts = await answerOf(clock, this.#store.posts(config.label))
+    const posts = await this.#calls.posts()
     const news = posts.filter(({ id }) => !this.#knownIds.has(id))
     this.#knownIds = new Set(posts.map(({ id }) => id))
-    rows.restore(news.flatMap(({ text }): RowRecord[] => JSON.parse(text)))
+    this.#parts.rows.restore(news.flatMap(({ records }) => records))
   }
 }

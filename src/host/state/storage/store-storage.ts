@@ -15,7 +15,6 @@ import {
   SHARED_CHANNEL,
 } from '../../../core/index.ts'
 import type { NodeMessages } from '../../api/messages-api.ts'
-import type { StateStore } from '../../api/store-api.ts'
 import { WaitGroup, waitAtMost } from '../../base/async/waiting.ts'
 import { Deadline } from '../../base/deadline.ts'
 import { fieldsOf, listOf, numberOf, textOf } from '../../base/fields.ts'
@@ -24,10 +23,12 @@ import { warnEachMinute } from '../../base/warning-limit.ts'
 import type { DiskReport } from '../../reports/activity/sources.ts'
 import { diskAdvice, STORE_FAILED } from './disk.ts'
 import { Flushes, GROUP_MS } from './flushes.ts'
-import { Persistence } from './persistence.ts'
-import { countersOf, noCounts, type Storage, type StorageParts, sharedBook } from './storage.ts'
+import { countersOf, noCounts, type Storage, type StorageParts } from './storage.ts'
+import { refusalOf, StoreCalls, type StoreCallsParts } from './store-calls.ts'
 import { StoreDisk } from './store-disk.ts'
+import { StoreLog } from './store-log.ts'
 import { StorePosts } from './store-posts.ts'
+import { StoreStandIns } from './store-stand-ins.ts'
 import { StoreWriters } from './store-writers.ts'
 
 const REQUEST = 'hearsay:store'
@@ -38,17 +39,18 @@ const ASK_MS = 2000
 const FLUSH_MS = 10_000
 const PAUSE_MS_MIN = 50
 const PAUSE_MS_MAX = 1000
-/** A writer looks for the logs of others: soon for the last writes of its predecessor, and then rarely. */
-const FIRST_REVIEW_MS = 10_000
-const REVIEW_MS = 3_600_000
+/** A start beside other members waits so long to learn whether its role has the rights. */
+const PROBE_MS = 1000
 const CLOSE_MS = 5000
+/** A call waits for up to two flushes, so two of this length make it late. */
+const SLOW_MS = 500
 const LATE =
-  'state.store has needed over a second, and calls wait no longer for it; check the database, its pool, and the path to the member that writes to it'
+  'state.store has needed over a second, and calls wait no longer for it; look whether the member that writes to it was blocked or out of reach, and else check the database'
 
 export interface StoreStorageParts
   extends StorageParts,
+    StoreCallsParts,
     Pick<NodeMessages, 'request' | 'onRequest'> {
-  readonly store: StateStore
   readonly durability: Durability
 }
 
@@ -69,9 +71,12 @@ export class StoreStorage implements Storage {
   readonly #election: Deadline
   readonly #flushes: Flushes
   readonly #posts: StorePosts
-  readonly #nextReview: Deadline
+  readonly #calls: StoreCalls
+  readonly #standIns: StoreStandIns
   /** Present while this node is the writer. */
-  #log: { readonly disk: StoreDisk; readonly persistence: Persistence } | undefined
+  #log: StoreLog | undefined
+  /** Resolves when the logs of its earlier terms are complete. */
+  #closedLogs: Promise<unknown> | undefined
   /** What the start has read, for a node that becomes the writer right away. */
   #loaded: StoreDisk | undefined
   #reach: Reach = { generation: 0, version: 0 }
@@ -79,9 +84,8 @@ export class StoreStorage implements Storage {
   #flushed: Reach | undefined
   #isLeaving = false
   #hasGivenUp = false
-  #idCount = 0
-  /** The id of a log or a post must never repeat, and a virtual clock gives one seed for a whole process. */
-  readonly #newId = () => this.#parts.clock.seed() + this.#idCount++
+  /** The last member that has delayed a flush, and so those behind it. It may not be the writer any more. */
+  #slowWriter: string | undefined
 
   constructor(parts: StoreStorageParts) {
     const { clock, rows } = parts
@@ -90,9 +94,16 @@ export class StoreStorage implements Storage {
     this.#pauses = new WaitGroup(clock)
     this.#election = new Deadline(clock, () => this.#elect())
     this.#flushes = new Flushes(clock, (isUrgent) => this.#flush(isUrgent))
-    this.#flushes.onLate = () => warnEachMinute(parts, { writer: this.#writers.first }, LATE)
-    this.#posts = new StorePosts(parts, parts.store, this.#newId, () => this.#log !== undefined)
-    this.#nextReview = new Deadline(clock, () => void this.#review())
+    this.#flushes.onLate = () =>
+      warnEachMinute(parts, { writer: this.#slowWriter ?? this.#writers.first }, LATE)
+    this.#calls = new StoreCalls(parts)
+    this.#posts = new StorePosts(parts, this.#calls, () => this.#log !== undefined)
+    this.#standIns = new StoreStandIns({
+      ...{ ...parts, calls: this.#calls, writers: this.#writers },
+      mayWrite: () => this.isComplete && !this.#isLeaving,
+      isFailing: () => this.#log?.isFailing === true,
+      onChange: () => this.#elect(),
+    })
     rows.onChange = () => this.#planRows()
     rows.onFlush = () => this.confirmed(true)
     rows.onPost = (changes) => this.#posts.send(changes)
@@ -108,10 +119,17 @@ export class StoreStorage implements Storage {
   started(): void {}
 
   async complete(): Promise<void> {
-    const { clock, commands, hasPeers, rows } = this.#parts
+    const { clock, commands, hasPeers, logger, rows } = this.#parts
     this.lateText = 'the database of state.store has not answered yet'
+    // A role that lacks a right stops a deployment, before that has replaced the members that can write.
+    const refused = this.#calls.probe().catch(refusalOf)
+    const probed = waitAtMost(clock, { timeoutMs: PROBE_MS }, refused)
     for (let tries = 0; !(await this.#takeFromMember()) && !(await this.#load()); tries++)
       await this.#pauses.pause(backOffMs(tries, PAUSE_MS_MIN, PAUSE_MS_MAX), {})
+    await probed
+    const refusal = await Promise.race([refused, undefined])
+    if (refusal) throw refusal
+    void refused.then((late) => late && logger.error({}, late.message))
     this.lateText = undefined
     if (!hasPeers()) rows.resumeAfterFullStop()
     this.isComplete = true
@@ -130,14 +148,14 @@ export class StoreStorage implements Storage {
     return (await this.#parts.commands.ask(sync, 'synced')).synced > 0
   }
 
-  /** Rejects if a log cannot be read. */
+  /** Rejects if only an operator can make the state readable. */
   async #load(): Promise<boolean> {
-    const disk = new StoreDisk(this.#parts, this.#parts.store, this.#newId)
-    const ended = await disk.load().catch((error) => messageOf(error))
+    const disk = new StoreDisk(this.#parts, this.#calls)
+    const ended = await disk.loadFirst().catch((error) => refusalOf(error) ?? messageOf(error))
     if (typeof ended === 'object') throw ended
     if (ended === undefined) this.#loaded = disk
     else {
-      this.lateText = `state.store cannot be read: ${ended}; check the database and its pool`
+      this.lateText = `state.store cannot be read: ${ended}; check the database and the settings of its pool`
       warnEachMinute(this.#parts, {}, `not ready: ${this.lateText}`)
     }
     return ended === undefined
@@ -153,45 +171,30 @@ export class StoreStorage implements Storage {
   }
 
   /** Begins or ends the log of this node. Returns it. */
-  #elect(): Persistence | undefined {
-    const { clock, config, logger, store } = this.#parts
+  #elect(): StoreLog | undefined {
     const [log, loaded] = [this.#log, this.#loaded]
     this.#loaded = undefined
-    if (!this.isComplete || this.#writers.first !== config.name) {
+    if (!this.isComplete || this.#writers.first !== this.#parts.config.name) {
       this.#log = undefined
-      void log?.persistence.close()
-    } else if (log === undefined) {
-      const disk = loaded ?? new StoreDisk(this.#parts, store, this.#newId)
-      const persistence = new Persistence({
-        ...{ clock, disk, logger, path: 'state.store', counts: this.#counts },
-        ...{
-          book: sharedBook(this.#parts),
-          durability: 'fsync',
-          fileBytes: undefined,
-          groupMs: GROUP_MS,
-          retryMsMax: PAUSE_MS_MAX,
-        },
-      })
-      this.#log = { disk, persistence }
-      persistence.replace()
-      this.#nextReview.by(clock.now() + FIRST_REVIEW_MS)
-    }
-    return this.#log?.persistence
+      if (log) this.#closedLogs = Promise.all([this.#closedLogs, log.close()]).then(() => {})
+    } else this.#log ??= this.#newLog(loaded)
+    return this.#log
   }
 
-  async #review(): Promise<void> {
-    const log = this.#log
-    if (log === undefined) return
-    this.#nextReview.by(this.#parts.clock.now() + REVIEW_MS)
-    // The next write reports a database that is down.
-    const unreadable = await log.disk.load().catch(() => undefined)
-    if (unreadable) this.#parts.logger.error({}, unreadable.message)
-    if (log.disk.hasMerged && this.#log === log) log.persistence.replace()
+  #newLog(disk = new StoreDisk(this.#parts, this.#calls)): StoreLog {
+    const log = new StoreLog(this.#parts, disk, this.#counts)
+    disk.onFailure = () => this.#log === log && void this.#standIns.seek()
+    return log
   }
 
   keep(records: readonly KeptRecord[]): void {
     for (const record of records) if (record.record === 'entry') this.#reach = record
-    this.#log?.persistence.keep(records)
+    this.#log?.keep(records)
+  }
+
+  /** The next process may have only the new key. */
+  keysChanged(keyring: readonly Uint8Array[]): void {
+    if (this.#calls.addKeys(keyring)) this.#log?.rewrite()
   }
 
   /** Resolves with nothing once the database has what the member has sent and written, or with the failure. */
@@ -199,15 +202,16 @@ export class StoreStorage implements Storage {
     const { rows } = this.#parts
     const { generation, version, isUrgent, sent } = fieldsOf(JSON.parse(text))
     const reach = { generation: numberOf(generation, 0), version: numberOf(version, 0) }
-    if (this.#elect() === undefined) return { isRefused: true }
+    const refusal = () => ({ isRefused: true, standIn: this.#writers.standIn })
+    if (this.#elect() === undefined) return refusal()
     for (const row of listOf(sent, ROWS_MAX)) {
       const [table, written] = listOf(row, 2)
       rows.receive([textOf(table), written])
     }
-    if (!(await this.#receives(from, reach))) return { isRefused: true }
-    const persistence = this.#elect()
-    if (persistence === undefined) return { isRefused: true }
-    return await this.#write(persistence, isUrgent === true).then(
+    if (!(await this.#receives(from, reach))) return refusal()
+    const log = this.#elect()
+    if (log === undefined) return refusal()
+    return await this.#write(log, isUrgent === true).then(
       () => ({}),
       (error) => ({ failure: messageOf(error) }),
     )
@@ -221,12 +225,12 @@ export class StoreStorage implements Storage {
     return (await commands.outcome(command)).kind === 'ok'
   }
 
-  async #write(persistence: Persistence, isUrgent: boolean): Promise<void> {
+  async #write(log: StoreLog, isUrgent: boolean): Promise<void> {
     const { rows } = this.#parts
     const changes = rows.take()
-    persistence.keep(changes.map(rows.recordOf))
+    log.keep(changes.map(rows.recordOf))
     try {
-      await persistence.written(isUrgent)
+      await log.written(isUrgent)
     } catch (error) {
       // Another member may be the writer when the database returns.
       rows.putBack(changes)
@@ -265,12 +269,12 @@ export class StoreStorage implements Storage {
     const [{ clock, rows }, reach] = [this.#parts, this.#reach]
     const endMs = clock.now() + FLUSH_MS
     for (let [left, tries] = [rows.changeCount, 0]; ;) {
-      const persistence = this.#elect()
-      if (persistence !== undefined) {
-        await this.#write(persistence, isUrgent)
-        break
-      }
-      const problem = await this.#send(reach, isUrgent || left > ROWS_MAX)
+      const [log, writer, sinceMs] = [this.#elect(), this.#writers.first, clock.now()]
+      const problem = await (log
+        ? this.#write(log, isUrgent)
+        : this.#send(reach, isUrgent || left > ROWS_MAX))
+      if (clock.now() - sinceMs >= SLOW_MS) this.#slowWriter = writer
+      if (log !== undefined) break
       if (problem === undefined) left -= ROWS_MAX
       else if (clock.now() >= endMs) throw notStored(problem)
       else await this.#pauses.pause(backOffMs(tries++, PAUSE_MS_MIN, PAUSE_MS_MAX), {})
@@ -286,44 +290,46 @@ export class StoreStorage implements Storage {
     const [writer, changes] = [this.#writers.first, rows.take(ROWS_MAX)]
     const sent = changes.map(rows.sentRowOf)
     const payload = JSON.stringify({ generation, version, isUrgent, sent })
-    const { failure, isRefused } = await request(writer, REQUEST, payload, {
+    const { failure, isRefused, standIn } = await request(writer, REQUEST, payload, {
       timeoutMs: ASK_MS,
     }).then(
       ({ text }) => fieldsOf(JSON.parse(text)),
-      () => fieldsOf({ isRefused: true }),
+      () => fieldsOf({ isRefused: true, standIn: this.#writers.standIn }),
     )
     if (failure === undefined && isRefused === undefined) return undefined
     rows.putBack(changes)
     if (failure !== undefined)
       throw new HearsayError('HEARSAY_DISK_FAILED', textOf(failure, 10_000))
+    if (this.#writers.first === writer)
+      this.#writers.standIn = standIn ? textOf(standIn) : undefined
     return `${writer} writes to it for all members, and has not confirmed that; check it with hearsay doctor`
   }
 
   async close(): Promise<HearsayError | undefined> {
-    const { clock, rows } = this.#parts
-    const persistence = this.#log?.persistence
+    const { clock, hasPeers, rows } = this.#parts
+    // When all leave together, a writer that cannot write finds no stand-in.
+    const isUnstored = this.#hasGivenUp || (this.#isLeaving && this.#flushes.isBusy)
+    const log = this.#log ?? (isUnstored && !hasPeers() ? this.#newLog() : undefined)
     this.isComplete = false
     this.#log = undefined
     rows.onChange = undefined
-    for (const part of [this.#election, this.#flushes, this.#nextReview, this.#posts]) part.stop()
+    for (const part of [this.#election, this.#flushes, this.#posts]) part.stop()
     this.#pauses.end(new HearsayError('HEARSAY_CLOSED', 'this node has ended'))
-    if (persistence === undefined) return undefined
-    persistence.keep(rows.take().map(rows.recordOf))
-    let failure: HearsayError | undefined = notStored(
-      `the database has not answered; ${diskAdvice(STORE_FAILED)}`,
-    )
-    const closed = persistence.close().then((ended) => (failure = ended))
-    await waitAtMost(clock, { timeoutMs: CLOSE_MS }, closed)
-    return this.#parts.hasPeers() ? undefined : failure
+    log?.keep(rows.take().map(rows.recordOf))
+    let failure = log && notStored(`the database has not answered; ${diskAdvice(STORE_FAILED)}`)
+    const closed = [this.#closedLogs, log?.close().then((ended) => (failure = ended))]
+    await waitAtMost(clock, { timeoutMs: CLOSE_MS }, Promise.all(closed))
+    const loss = hasPeers() ? undefined : failure
+    await this.#calls.close()
+    return loss
   }
 
   counters() {
-    return countersOf(this.#counts, this.#log?.persistence.failureCode !== undefined)
+    return countersOf(this.#counts, this.#log?.isFailing === true)
   }
 
   report(): DiskReport {
-    const isFailing = this.#log?.persistence.failureCode !== undefined
-    return { place: 'store', ...(isFailing && { failure: STORE_FAILED }) }
+    return { place: 'store', ...(this.#log?.isFailing && { failure: STORE_FAILED }) }
   }
 }
 

@@ -1,5 +1,7 @@
 // Chooses the member that writes to the database for all, among those that have a store and are not suspected.
 // Members may choose differently for a while. That costs only load, since each writer has a log of its own.
+//
+// A member that cannot write finds a stand-in (store-stand-ins.ts). That one writes until the choice by rank changes.
 
 import { MARK, type MemberView } from '../../../core/index.ts'
 import { hashOf } from '../../base/rendezvous.ts'
@@ -10,10 +12,12 @@ const [LEAF, LEFT] = [2 ** 33, 2 ** 34]
 export class StoreWriters {
   readonly #selfName: string
   readonly #rankByName = new Map<string, number>()
-  #first: string | undefined
+  #byRank: string
+  #standIn: string | undefined
 
   constructor(selfName: string) {
     this.#selfName = selfName
+    this.#byRank = selfName
     this.#rankByName.set(selfName, hashOf(selfName).low >>> 0)
   }
 
@@ -22,10 +26,15 @@ export class StoreWriters {
   }
 
   get first(): string {
-    this.#first ??= [...this.#rankByName].reduce((one, other) =>
-      other[1] < one[1] ? other : one,
-    )[0]
-    return this.#first
+    return this.#standIn ?? this.#byRank
+  }
+
+  get standIn(): string | undefined {
+    return this.#standIn
+  }
+
+  set standIn(name: string | undefined) {
+    this.#standIn = name !== undefined && this.#rankByName.has(name) ? name : undefined
   }
 
   /** Returns whether the choice may have changed. */
@@ -37,7 +46,9 @@ export class StoreWriters {
       this.#rankByName.set(name, penalty + (hashOf(name).low >>> 0))
     } else this.#rankByName.delete(name)
     if (before === this.#rankByName.get(name)) return false
-    this.#first = undefined
+    const [byRank] = [...this.#rankByName].reduce((one, other) => (other[1] < one[1] ? other : one))
+    this.standIn = byRank === this.#byRank ? this.#standIn : undefined
+    this.#byRank = byRank
     return true
   }
 }

@@ -1,5 +1,6 @@
 // A cluster with `state.store` goes on while its database is down, slow or out of reach.
 
+import { inspect } from 'node:util'
 import { describe, expect, test, vi } from 'vitest'
 import type { Node } from '../../../../src/host/api/node-api.ts'
 import { loggerInto } from '../../fake-node.ts'
@@ -60,6 +61,20 @@ describe('while the database is down', () => {
     await state.own.set('role', 'api')
     await state.map('online').set('ann', true, { lease: true })
     expect(state.map('online').keys()).toEqual(['ann'])
+  })
+
+  test('no error repeats the password in an error of the driver', async () => {
+    const { cluster, store } = await stored(1)
+    await cluster.run(1000)
+    const input = 'postgres://shop:secret@db/shop'
+    store.append = () => Promise.reject(Object.assign(new Error(`invalid: ${input}`), { input }))
+    const error = await cluster.complete(
+      flagsAt(cluster, 'n1')
+        .set('sale', true)
+        .catch((why) => why),
+    )
+    expect(error.message).toContain('postgres://shop:***@db')
+    expect(inspect(error, { depth: 9 })).not.toContain('secret')
   })
 
   test('the write of a single member rejects, and so does its leave', async () => {

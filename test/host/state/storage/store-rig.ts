@@ -13,6 +13,7 @@ export const DAY = { ttlMs: 86_400_000 }
 
 export async function stored(nodes: number, state: Pick<StateOptions, 'durability'> = {}) {
   const store = virtualStore()
+  const empty = store.backUp()
   const options = { logger: false, state: { ...state, store } } as const
   const cluster = await simCluster({ nodes, options })
   onTestFinished(() => cluster.complete(cluster.close()))
@@ -25,7 +26,7 @@ export async function stored(nodes: number, state: Pick<StateOptions, 'durabilit
     await cluster.complete(node.ready())
     return node
   }
-  return { cluster, options, restart, start, store }
+  return { cluster, empty, options, restart, start, store }
 }
 
 /** From now on, each write takes this time. */
