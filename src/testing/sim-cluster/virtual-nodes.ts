@@ -236,12 +236,13 @@ export class VirtualNodes {
     }
   }
 
-  /** A node that finds none running has seeds too, as in production. */
+  /** A node that finds none running has seeds too, as in production. The first two join each other. */
   #seedsOf(name: string): readonly string[] {
     const { names, seeds } = this.#parts.plan
     const listed = this.running().filter((entry) => this.isListed(entry))
     if (listed.length > 0) return listed.slice(0, SEEDS).map((entry) => entry.name)
-    return seeds === 'fixed' || this.#entries.size === 0 ? names.slice(0, SEEDS) : [name]
+    if (this.#entries.size === 0) return [names[1] ?? name]
+    return seeds === 'fixed' ? names.slice(0, SEEDS) : [name]
   }
 
   /** Resolves seeds, which are the names of nodes, whether these run or not. */

@@ -259,8 +259,7 @@ test('a newcomer that cannot found a council ends a short call after the usual 2
   cluster.crash('n1')
   cluster.kill('n2')
   await cluster.run(300)
-  cluster.start('n2')
-  await cluster.run(800)
+  await cluster.add('n2')
   const fromMs = cluster.nowMs
   expect(await lockAt(cluster, 'n2', 10)).toContain('could not begin')
   expect(cluster.nowMs - fromMs).toBeLessThanOrEqual(2100)

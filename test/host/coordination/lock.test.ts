@@ -177,8 +177,9 @@ test('wrong arguments are refused, and a leave ends waiting calls', async () => 
 test('locks of one moment share their requests', async () => {
   await using cluster = await settled({ nodes: 3 })
   const { lock, metrics } = cluster.node('n1')
+  const before = metrics().link_messages_sent_total ?? 0
   await cluster.complete(Promise.all(Array.from({ length: 50 }, (_, i) => lock(`k${i}`, () => {}))))
-  expect(metrics().link_messages_sent_total).toBeLessThan(20)
+  expect(metrics().link_messages_sent_total).toBeLessThan(before + 9)
 })
 
 test('the release is sent before the caller continues', async () => {

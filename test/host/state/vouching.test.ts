@@ -144,8 +144,7 @@ test('in a cold start of 40 members, most compare with only a few others', async
   await using cluster = await simCluster({ nodes: 40, seed: 1, options })
   const syncs = cluster.nodes.map((node) => node.metrics().state_syncs_total ?? 0)
   expect(syncs.sort((a, b) => a - b)[30]).toBeLessThan(15)
-  // The seeds first wait 2 s to be found.
-  expect(cluster.nowMs - 2000).toBeLessThan(2000)
+  expect(cluster.nowMs).toBeLessThan(2000)
 })
 
 test('a large cold start ends although the members with the first names are killed in it', async () => {
