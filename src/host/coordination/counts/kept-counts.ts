@@ -256,8 +256,9 @@ export class KeptCounts {
 
   /** A node that joins learns of all members in one step. */
   #ownersChanged(): void {
-    const { isLeaving, placement } = this.handOver
-    if (isLeaving && !this.#hasStoredLowCounts && placement.size === 0) {
+    // Each read of the placement after a change ranks all members anew.
+    const { isLeaving } = this.handOver
+    if (isLeaving && !this.#hasStoredLowCounts && this.handOver.placement.size === 0) {
       this.#hasStoredLowCounts = true
       this.lasting.storeLowCounts()
     }

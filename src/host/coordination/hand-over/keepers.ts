@@ -49,7 +49,11 @@ export class Keepers {
   }
 
   #inState(state: Keeper['state']): Map<string, Keeper> {
-    return new Map([...this.#keeperByName].filter(([, keeper]) => keeper.state === state))
+    const found = new Map<string, Keeper>()
+    this.#keeperByName.forEach((keeper, name) => {
+      if (keeper.state === state) found.set(name, keeper)
+    })
+    return found
   }
 
   get(name: string): Keeper | undefined {

@@ -3,6 +3,7 @@
 //
 // A process that restarts quickly looks unchanged in that table, although it has lost its rows. So
 // a process adds a random boot id to its entry once others depend on its memory. Its successor lacks that boot id.
+// Among many members that all run hearsay, the run id of each row shows a restart, and costs no further rumor.
 
 import {
   type Change,
@@ -108,9 +109,14 @@ export class Roster {
     return view !== undefined && !isLiving(view)
   }
 
+  /** Another program drops the run id of a row that it passes on. */
+  get #trustsRunIds(): boolean {
+    return !this.isFew && this.#names.size + this.#leaves.size === this.#parts.machine.size
+  }
+
   /** Makes a restart of this process visible to all members. */
   announceBootId(): void {
-    if (this.#hasBootId) return
+    if (this.#hasBootId || this.#trustsRunIds) return
     this.#hasBootId = true
     const random = new Random(this.#parts.clock.seed())
     const letters = Array.from({ length: BOOT_ID_LENGTH }, () =>
