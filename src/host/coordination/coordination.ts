@@ -103,6 +103,7 @@ export class Coordination implements Part {
       limits: parts.limits,
       logger,
       paths,
+      borrowLink: parts.links.borrow,
       selfName,
       ready: parts.joined,
       request,
@@ -161,7 +162,9 @@ export class Coordination implements Part {
     this.ownership.memberChanged(member)
     this.#shards.memberChanged(member.name, change)
     this.tables.memberChanged(member, roster.memberChanged(member, change))
-    this.leases.voter.memberChanged(member.name, this.leases.council.memberChanged(member, change))
+    const hasNewRunId = this.leases.council.memberChanged(member, change)
+    if (hasNewRunId && !roster.isFew) this.tables.memberChanged(member, true)
+    this.leases.voter.memberChanged(member.name, hasNewRunId)
     if (member.name === selfName) clock.soon(() => this.singletons.tagsChanged())
   }
 

@@ -7,7 +7,7 @@ import type { TableHost } from '../../../src/host/coordination/hand-over/table.t
 import { tablesOf } from '../../../src/host/coordination/hand-over/tables.ts'
 import { parentsOf } from '../../../src/host/coordination/leases/lines/line-tree.ts'
 import type { Node } from '../../../src/index.ts'
-import type { SimCluster } from '../../../src/testing/index.ts'
+import { type SimCluster, simCluster } from '../../../src/testing/index.ts'
 import { messagesOf, type Run, recordedJob, seatsOf, settled } from './rig.ts'
 
 const KEYS = Array.from({ length: 40 }, (_, i) => `key ${i}`)
@@ -25,7 +25,7 @@ async function hitAll(cluster: SimCluster, name: string): Promise<number[]> {
 
 test('a singleton and a rate limit on each of 50 members connect no member to half of them', async () => {
   await using cluster = await settled({ nodes: 50 })
-  // The roll call of the start connects one member to all, for a minute.
+  // The links of the start last for a minute.
   await cluster.run(70_000)
   const runs: Run[] = []
   for (const node of cluster.nodes) {
@@ -39,6 +39,36 @@ test('a singleton and a rate limit on each of 50 members connect no member to ha
     void cluster.node(runs.at(-1)?.name ?? '').leave()
     await cluster.run(200)
   }
+})
+
+test('the roll call of 50 members keeps its links for only some seconds', async () => {
+  await using cluster = await settled({ nodes: 50 })
+  await cluster.complete(cluster.node('n1').lock('key', () => {}))
+  await cluster.run(10_000)
+  expect(linksOf(cluster)[0]).toBeLessThan(35)
+})
+
+test('among many members, a rate limit on each sends no rumor', async () => {
+  await using cluster = await settled({ nodes: 20 })
+  await cluster.complete(Promise.all(cluster.nodes.map((node) => hit(node, node.name))))
+  await cluster.run(2000)
+  const incarnations = cluster
+    .node('n1')
+    .members()
+    .map(({ incarnation }) => incarnation)
+  expect(new Set(incarnations)).toEqual(new Set([1]))
+})
+
+test('a new cluster grants its first lock while further members keep joining', async () => {
+  await using cluster = await simCluster({ nodes: 1, seed: 1, delayMs: 20 })
+  let isGranted = false
+  for (let number = 2; number <= 100 && !isGranted; number++) {
+    cluster.start(`n${number}`)
+    if (number === 20)
+      void cluster.node('n2').lock('key', () => (isGranted = true), { timeoutMs: 60_000 })
+    await cluster.run(50)
+  }
+  expect(isGranted).toBe(true)
 })
 
 test('a lower parent in a line sends no rumor, and its waiter outlasts its quick restart', async () => {

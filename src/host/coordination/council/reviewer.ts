@@ -27,7 +27,10 @@ const STUCK_ANSWERS = 3
 const EMPTY_SEAT_MS = 250
 /** Among many members, the first seat tells a new registrar within this time. */
 const REGISTRY_MS = 5000
-/** Among many, a roll call connects to all members, and fails if one joins. So the first waits for such a quiet time. */
+/** Up to this size a roll call costs little, so a cluster that grows quickly gets its term on the way. */
+const CROWD = 128
+const EARLY_REGISTRY_MS = 1000
+/** The joins of a start have ended after this time without a change. */
 const QUIET_MS = 3000
 /** The time for each member that a registrar leaves to the first roll call of the one before it. */
 const TURN_MS_PER_MEMBER = 30
@@ -187,7 +190,9 @@ export class Reviewer {
       this.obstacle === undefined &&
       isQuorum(term, this.#parts.attendance.mayLive)
     if (!this.#isSeat && !this.#doubts && (isWhole || roster.names.size < (term ? 1 : 2))) return
-    if (!this.#isSeat && !this.#doubts && !roster.isFew) return this.#by(nowMs + REGISTRY_MS)
+    const isEarly = term === undefined && roster.names.size <= CROWD
+    if (!this.#isSeat && !this.#doubts && !roster.isFew)
+      return this.#by(nowMs + (isEarly ? EARLY_REGISTRY_MS : REGISTRY_MS))
     const isUrgent = this.#doubts || this.#isStale || this.#isLacking
     if (isUrgent) this.#by(Math.max(nowMs + RANK_MS * this.#rank, this.#nextReviewMs))
   }
@@ -203,12 +208,16 @@ export class Reviewer {
     return declines && !this.#hasResigned
   }
 
-  /** While no call waits for the first term of many members, the registrars take turns after the last join. */
+  /**
+   * Among many, the registrars take turns at the first roll call, since each connects to all members. In a
+   * crowd they begin after the last join, unless a call waits.
+   */
   get #firstRollCallMs(): Millis {
     const { paths, roster } = this.#host
-    if (this.#term !== undefined || this.#doubts || roster.isFew) return 0
-    const turnsMs = this.#rank * roster.names.size * TURN_MS_PER_MEMBER
-    return followMs(paths, this.#changedMs + QUIET_MS + turnsMs)
+    if (this.#term !== undefined || roster.isFew) return 0
+    const quietMs = this.#doubts || roster.names.size <= CROWD ? 0 : QUIET_MS
+    const waitMs = quietMs + this.#rank * roster.names.size * TURN_MS_PER_MEMBER
+    return waitMs === 0 ? 0 : followMs(paths, this.#changedMs + waitMs)
   }
 
   #ring(): void {
@@ -217,7 +226,8 @@ export class Reviewer {
     if (this.#isReviewing || this.state === 'closed') return
     if (clock.now() < this.#nextReviewMs) return this.#by(this.#nextReviewMs)
     const turnMs = this.#firstRollCallMs
-    if (clock.now() < turnMs) return this.#by(Math.min(turnMs, clock.now() + REGISTRY_MS))
+    if (clock.now() < turnMs && !this.#doubts)
+      return this.#by(Math.min(turnMs, clock.now() + REGISTRY_MS))
     this.#isStale = false
     const isFirst = this.#isSeat && this.#rank === 0
     if (isFirst) this.#parts.spread()
@@ -234,7 +244,8 @@ export class Reviewer {
   async #review(): Promise<void> {
     const { envoy } = this.#parts
     const needsRollCall = this.#parts.fence.isUp && this.#parts.fence.mayEnd
-    const options = { doubts: this.#isOwnDoubt, mayCallRoll: this.#mayCallRoll, needsRollCall }
+    const mayCallRoll = this.#mayCallRoll && this.#host.clock.now() >= this.#firstRollCallMs
+    const options = { doubts: this.#isOwnDoubt, mayCallRoll, needsRollCall }
     const before = this.#term
     this.#doubts = this.#isOwnDoubt = false
     this.#isReviewing = true

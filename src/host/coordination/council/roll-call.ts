@@ -74,10 +74,19 @@ export async function callRoll(parts: RollCallParts, known: Answers): Promise<Ro
   const early = judgeRollCall(call.facts(known, []))
   const isInVain = early !== undefined && !isCold && !host.roster.isFew
   if (isInVain || early?.kind === 'outdated') return { obstacle: early as Obstacle }
-  const members = [host.selfName, ...host.roster.names]
-  const answers = await envoy.poll([...members, ...host.roster.leaves])
-  await call.dial(answers)
-  const unheard = [...host.roster.names].filter((name) => !answers.has(name))
+  const asked = new Set([host.selfName, ...host.roster.names, ...host.roster.leaves])
+  if (!host.roster.isFew)
+    for (const name of asked) if (name !== host.selfName) host.borrowLink(name)
+  const answers = await envoy.poll(asked)
+  const hasDialled = await call.dial(answers)
+  // A cold start would never end while members keep joining. One that has come by itself, and that the
+  // seeds do not list, is like one that joins just after the roll call.
+  const excusesNewcomers = !hasDialled && openTerms(answers.values()).length === 0
+  const isExcused = (name: string) =>
+    excusesNewcomers &&
+    !asked.has(name) &&
+    !listed?.targetByAddress.has(host.roster.addressOf(name))
+  const unheard = [...host.roster.names].filter((name) => !answers.has(name) && !isExcused(name))
   const obstacle = judgeRollCall(call.facts(answers, unheard))
   return obstacle ? { obstacle } : { answers, listed }
 }
@@ -92,8 +101,11 @@ class RollCall {
     this.#listed = listed
   }
 
-  /** A process that answers a dial has merged its table with this one, and so is asked as a member. */
-  async dial(answers: Answers): Promise<void> {
+  /**
+   * Resolves with whether there was an address to dial. A process that answers has merged its table with
+   * this one, and so is asked as a member.
+   */
+  async dial(answers: Answers): Promise<boolean> {
     const present = this.#present()
     const missing = this.#missing(answers).map(({ address }) => address)
     // An excuse only makes the silence of an address harmless. It may have been given a seat, and answer again.
@@ -107,10 +119,12 @@ class RollCall {
     const open = [...new Set([...missing, ...excused, ...listed])].filter(
       (address) => !present.has(address) && !this.#findingByAddress.has(address),
     )
+    if (open.length === 0) return false
     while (open.length > 0) {
       const findings = await Promise.all(open.splice(0, DIALS_MAX).map((one) => this.#dial(one)))
-      if (findings.filter((finding) => finding === 'silent').length > DIALS_MAX / 2) return
+      if (findings.filter((finding) => finding === 'silent').length > DIALS_MAX / 2) break
     }
+    return true
   }
 
   async #dial(address: string): Promise<Finding> {

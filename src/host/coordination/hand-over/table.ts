@@ -45,6 +45,7 @@ export interface TableHost extends Pick<NodeMessages, 'request' | 'onRequest'> {
   readonly clock: Clock
   readonly logger: Logger
   readonly limits: CallLimits
+  readonly borrowLink: (name: string) => void
   readonly paths: Pick<
     Paths,
     | 'check'

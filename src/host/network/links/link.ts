@@ -32,6 +32,7 @@ const CHECK_AFTER_MS = 300
 /** A busy member is often silent for that long, so checks keep this distance. */
 const CHECK_EVERY_MS = 10_000
 const IDLE_MS = 60_000
+const BORROWED_IDLE_MS = 5000
 /** A watched connection carries an empty frame after this silence, so that neither side, nor a NAT, closes it. */
 const KEEP_ALIVE_MS = 25_000
 const LOOK_MS = 1000
@@ -43,6 +44,8 @@ export class Link {
   session: Session
   /** The member has announced its leave. The link only lasts as long as its present stream. */
   hasMemberLeft = false
+  /** The next stream serves one exchange, and closes soon after it. */
+  isBorrowed = false
   readonly #parts: LinkParts
   readonly #queue: Outgoing
   readonly #alarm: Alarm
@@ -360,7 +363,7 @@ export class Link {
     this.#checkIfDue(connection, nowMs)
     const stallAtMs = (connection.awaitingSinceMs ?? NEVER) + silenceMs(this.#parts.paths, STALL_MS)
     const isWatched = this.#parts.watch.has(this.name)
-    const idleMs = isWatched ? KEEP_ALIVE_MS : IDLE_MS
+    const idleMs = isWatched ? KEEP_ALIVE_MS : this.isBorrowed ? BORROWED_IDLE_MS : IDLE_MS
     const idleAtMs = Math.max(connection.heardMs, connection.toldMs) + idleMs
     if (nowMs >= stallAtMs || (nowMs >= idleAtMs && !isWatched)) this.#dropConnection()
     else if (nowMs >= idleAtMs) this.#flush({ always: true })
@@ -405,6 +408,7 @@ export class Link {
   #dropConnection(): void {
     const { connection } = this.#state
     if (connection !== undefined) this.#hangUp(connection.stream)
+    this.isBorrowed &&= connection === undefined
     this.#state = afterLoss(this.#state)
   }
 

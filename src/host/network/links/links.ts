@@ -164,6 +164,13 @@ export class Links {
     else settle.reject(refusal)
   }
 
+  /** Lets a connection that the next message opens close soon, since this node is about to ask all members. */
+  readonly borrow = (name: string): void => {
+    if (this.refusalFor(name) !== undefined) return
+    const link = this.#linkTo(name)
+    link.isBorrowed ||= !link.isConnected
+  }
+
   /** Sends an empty message, to learn whether the member is late. */
   ping(to: string): void {
     const { lateness } = this.paths
