@@ -1,7 +1,7 @@
 // The joins of a large cluster travel along the tree, and comparisons repair what it loses.
 
 import { expect, test } from 'vitest'
-import { ipv4 } from '../../src/core/index.ts'
+import { ipv4, Random } from '../../src/core/index.ts'
 import { Member } from '../../src/core/kernel/swim/member.ts'
 import { started } from './mass-start.ts'
 import { seconds } from './scenario.ts'
@@ -39,6 +39,22 @@ test('a join through five seeds costs hardly more than through one', () => {
   cluster.run(600)
   expect(know(late[0] as string)).toBe(true)
   expect(total('packets_sent_total') - packets).toBeLessThanOrEqual(MEMBERS + 10)
+})
+
+test.each([
+  ['with compression', {}],
+  ['without compression', { compression: false }],
+])('joins with large tags fit the packets of the tree, %s', (_, options) => {
+  const { cluster, late, joinEvery, formsWithin, total } = formed(30, options)
+  const random = new Random(1)
+  const noise = () => Array.from({ length: 60 }, () => random.bits().toString(36)).join('')
+  for (const id of late) cluster.restart(id, { ...options, tags: new Map([['noise', noise()]]) })
+  const exchanges = total('push_pulls_dialled_total')
+  joinEvery(25, late)
+  expect(formsWithin(seconds(3))).toBe(true)
+  // Each join is one exchange. Packets that overtake each other cause a few repairs.
+  expect(total('push_pulls_dialled_total') - exchanges).toBeLessThan(1.5 * late.length)
+  expect(cluster.network.tally.oversize).toBe(0)
 })
 
 test('all members learn of joins although a fifth of the packets is lost', () => {

@@ -175,6 +175,11 @@ export class PacketCodec {
     return this.#labelHeader.length === 0 ? bytes : concat(this.#labelHeader, bytes)
   }
 
+  /** The bytes that these messages take in a packet, with compression if that is on. */
+  packedBytes(parts: readonly Uint8Array[]): number {
+    return this.#inside(parts, false, false).length
+  }
+
   /** Encodes everything inside label and encryption. */
   #inside(parts: readonly Uint8Array[], crc: boolean, isRaw: boolean): Uint8Array {
     const [first] = parts

@@ -49,7 +49,7 @@ function readChecksums(reader: ByteReader): readonly number[] {
 
 /** The type of a batch of events. One without events has only its span, and heads a packet of joins. */
 export const BATCH_TYPE = 15
-export const JOINS_HEAD_BYTES = 2 + 4 + FRAME_CRC_BYTES
+const JOINS_HEAD_BYTES = 2 + 4 + FRAME_CRC_BYTES
 const HEAD_READERS: FrameReaders<number> = { [BATCH_TYPE]: (reader) => reader.u32() }
 
 export function encodeJoinsHead(span: number): Uint8Array {

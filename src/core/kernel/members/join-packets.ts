@@ -57,7 +57,7 @@ function merge(parts: Parts, { from, span, rows }: JoinPacket): void {
   }
   expectBatches(parts)
   if (span === 0) return
-  const joins = rows.slice(1).flatMap(({ node }) => members.find(node) ?? [])
+  const joins = rows.slice(Number(rows.length > 1)).flatMap(({ node }) => members.find(node) ?? [])
   if (span === WHOLE_RING) holdJoins(parts, joins, { isRoot: true })
   else passJoinsOn(parts, joins, span)
 }

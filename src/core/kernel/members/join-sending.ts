@@ -4,9 +4,8 @@
 // the rows of all seeds into full packets, and drops those that a second seed repeats. Members need not
 // agree on the root. The comparison of tables after the last join repairs what the tree has lost.
 
-import { COMPOUND_PART_OVERHEAD_BYTES } from '../../wire/compound.ts'
 import { encodeMessage } from '../../wire/messages.ts'
-import { encodeJoinsHead, JOINS_HEAD_BYTES } from '../../wire/table-messages.ts'
+import { encodeJoinsHead } from '../../wire/table-messages.ts'
 import type { Parts } from '../port/parts.ts'
 import { type Child, childrenOf, WHOLE_RING } from '../port/tree.ts'
 import { aliveMessage } from '../port/views.ts'
@@ -16,8 +15,12 @@ import { pauseMs } from './join-spread.ts'
 /** The packets of one batch must fit into the receive buffer of a socket. */
 const BATCH_PACKETS_MAX = 24
 const BATCH_GAP_MS = 50
-/** Below the 255 parts of a compound packet. */
-const PACKET_ROWS_MAX = 250
+/** Rows repeat the names of their fields, so compression usually saves this much. Otherwise a group is halved. */
+const COMPRESSION_RATIO = 2.5
+/** Even the shortest rows then stay below the 255 parts of a compound packet. */
+const GROUP_BYTES_MAX = 8000
+/** Room for the head, which may also make the rows compress worse. */
+const HEAD_ROOM_BYTES = 64
 
 /** Sends the waiting joins to the root, or to our children if this node is the root. */
 export function sendHeldJoins(parts: Parts): void {
@@ -83,25 +86,41 @@ function send({ outbox }: Parts, packets: readonly Packet[], receivers: readonly
   }
 }
 
-/** Our own row comes first in each packet, since a member takes no joins from a sender that it does not know. */
-function inPackets({ members, outbox }: Parts, joins: Iterable<Member>): readonly Packet[] {
+/**
+ * Our own row comes first in each packet, since a member takes no joins from a sender that it does not know.
+ * A join that does not fit beside it travels alone.
+ */
+function inPackets(parts: Parts, joins: Iterable<Member>): readonly Packet[] {
+  const { codec, members, outbox } = parts
   const own = encodeMessage(aliveMessage(members.self))
-  const room = outbox.payloadRoom - JOINS_HEAD_BYTES - sizeOf(own)
-  const packets: Packet[] = []
-  let left = 0
-  for (const member of joins) {
-    const row = encodeMessage(aliveMessage(member))
-    if (sizeOf(row) > left || packets.at(-1)?.joins.length === PACKET_ROWS_MAX) {
-      packets.push({ joins: [], rows: [own] })
-      left = room
-    }
-    packets.at(-1)?.joins.push(member)
-    packets.at(-1)?.rows.push(row)
-    left -= sizeOf(row)
+  const room = outbox.payloadRoom - HEAD_ROOM_BYTES
+  const fitting = (group: readonly Row[]): Packet[] => {
+    const rows = [own, ...group.map(({ bytes }) => bytes)]
+    const joins = group.map(({ member }) => member)
+    if (codec.packedBytes(rows) <= room) return [{ joins, rows }]
+    if (group.length === 1) return [{ joins, rows: rows.slice(1) }]
+    const half = Math.ceil(group.length / 2)
+    return [...fitting(group.slice(0, half)), ...fitting(group.slice(half))]
   }
-  return packets
+  return inGroups(joins, Math.min(GROUP_BYTES_MAX, COMPRESSION_RATIO * room)).flatMap(fitting)
 }
 
-function sizeOf(message: Uint8Array): number {
-  return message.length + COMPOUND_PART_OVERHEAD_BYTES
+interface Row {
+  readonly member: Member
+  readonly bytes: Uint8Array
+}
+
+function inGroups(joins: Iterable<Member>, groupBytes: number): Row[][] {
+  const groups: Row[][] = []
+  let left = 0
+  for (const member of joins) {
+    const bytes = encodeMessage(aliveMessage(member))
+    if (bytes.length > left) {
+      groups.push([])
+      left = groupBytes
+    }
+    groups.at(-1)?.push({ member, bytes })
+    left -= bytes.length
+  }
+  return groups
 }
