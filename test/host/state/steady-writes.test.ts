@@ -90,7 +90,6 @@ test('a writer that leaves does not count on what an earlier process of a member
   await cluster.complete(cluster.node('n2').leave())
   const writer = cluster.node('n1')
   writer.on('member-join', () => void writer.leave())
-  const successor = cluster.start('n2')
-  await cluster.run(5000)
+  const successor = await cluster.add('n2', { aloneAfterMs: 5000 })
   expect(successor.state.map('m').get('k')).toBe(1)
 })
