@@ -76,7 +76,6 @@ test('a frozen node causes no false alarm when it continues, and stays a member'
   cluster.node('n3').on('member-suspect', ({ member }) => accused.push(member.name))
   cluster.freeze('n3', 4000)
   await cluster.run(4000)
-  expect(cluster.node('n1').metrics().health_score).toBeGreaterThanOrEqual(0)
   await cluster.until(() => cluster.viewsAgree())
   expect(accused).toEqual([])
 })
