@@ -48,7 +48,9 @@ describe('the race', () => {
   test('runs by itself, and says in the end what it has shown', async () => {
     const page = await open()
     const headline = page.locator('#race h1')
-    await headline.filter({ hasText: 'One node alone needs 999' }).waitFor({ timeout: 200_000 })
+    await headline
+      .filter({ hasText: 'One node alone needs 999 sends in a row.' })
+      .waitFor({ timeout: 200_000 })
     expect(await headline.textContent()).toContain(
       'all 1000 know after 11 rounds: 22 sends in a row',
     )
@@ -87,7 +89,7 @@ describe('the race', () => {
   test('is a finished picture where no script runs', async () => {
     const page = await open({ javaScriptEnabled: false })
     expect(await page.locator('h1').textContent()).toContain(
-      '11 rounds: 22 sends in a row. One node alone needs 999',
+      '11 rounds: 22 sends in a row. One node alone needs 999 sends in a row.',
     )
     expect(await page.locator('svg path').count()).toBe(6)
   })
@@ -273,6 +275,42 @@ describe('dead, or just slow?', () => {
     await button('Mend the network').click()
     await button('Kill one').click({ timeout: 200_000 })
     await scene.getByText('is killed').waitFor()
+  })
+
+  test('the address of the scene scrolls to it, and its members start', async () => {
+    const page = await open({}, `${server.url.replace(/\/$/, '')}/#dead-or-slow`)
+    await page.getByText('All 12 are alive').waitFor()
+    const { y = Number.NaN } = (await page.locator('#dead-or-slow').boundingBox()) ?? {}
+    expect(y).toBeGreaterThan(-1)
+    expect(y).toBeLessThan(DESKTOP.height / 4)
+  })
+
+  test('a host that is switched off has seconds left, and then has failed just now', async () => {
+    const page = await open()
+    const scene = page.locator('#dead-or-slow')
+    await scene.scrollIntoViewIfNeeded()
+    await scene.getByRole('button', { name: 'Switch off a host' }).click()
+    const left = await scene.getByText('Not yet: at most').textContent()
+    expect(left).toMatch(/at most (\d\d?\.\d\ss|\d+\sms) left/)
+    await scene.getByRole('heading', { name: /failed (just now|\d\d?\ss ago)/ }).waitFor()
+    await scene.getByRole('heading', { name: /failed \d\d?\ss ago/ }).waitFor()
+  })
+
+  test.each([
+    ['Freeze one', 'its process hangs', 'check its log, CPU and memory'],
+    ['Switch off a host', 'its host is down', 'check whether this host can reach'],
+  ])('after a cut has been mended, "%s" gets a case of its own', async (action, cause, advice) => {
+    const page = await open()
+    const scene = page.locator('#dead-or-slow')
+    const press = (name: string) => scene.getByRole('button', { name }).click({ timeout: 200_000 })
+    await scene.scrollIntoViewIfNeeded()
+    await scene.getByLabel('Freeze for').fill('12')
+    await press('Cut the network in two')
+    await scene.locator('.tile.failed').nth(11).waitFor({ timeout: 200_000 })
+    await press('Mend the network')
+    await press(action)
+    const card = scene.locator('.case', { hasText: advice })
+    expect(await card.textContent({ timeout: 200_000 })).toContain(`failed just now: ${cause}`)
   })
 
   test('every enabled click kills a member, and the last three stay', async () => {

@@ -10,11 +10,12 @@ import type { CaseFile } from '../case/evidence.ts'
 function caseFile(cluster: LivingCluster, name: string): CaseFile | undefined {
   const found = cluster.caseAgainst(name)
   if (found === undefined) return undefined
-  const { nowMs } = cluster
-  const member = memberOf(found.member, { selfName: found.seenBy, now: nowMs, wallOffsetMs: 0 })
-  const why = explain(member, found.evidence, { nowMs, wallOffsetMs: 0 })
+  const { seenBy, offsetMs: wallOffsetMs } = found
+  const nowMs = cluster.nowMs - wallOffsetMs
+  const member = memberOf(found.member, { selfName: seenBy, now: nowMs, wallOffsetMs })
+  const why = explain(member, found.evidence, { nowMs, wallOffsetMs })
   return {
-    at: timestamp(nowMs),
+    at: timestamp(cluster.nowMs),
     member: {
       name,
       status: member.status,

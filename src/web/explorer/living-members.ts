@@ -19,7 +19,9 @@ const FOLLOWED_MS = 30_000
 /** So many healthy members are left alone, so that they can detect the failures. */
 const WITNESSES = 3
 
-const isWell = ({ state, seenAs }: Standing): boolean => state === 'runs' && seenAs.dead === 0
+const isWell = ({ state, seenAs }: Standing): boolean =>
+  state === 'runs' && seenAs.dead + seenAs.suspect === 0
+const isRecovering = (one: Standing): boolean => one.state !== 'crashed' && !isWell(one)
 
 export class LivingMembers {
   readonly #script: CoreScript
@@ -30,6 +32,8 @@ export class LivingMembers {
   readonly #isCut = signal(false)
   readonly #obstacle = signal<string | undefined>(undefined)
   #victim: string | undefined
+  /** Accusations from the time of the cut still spread. They would become the case of the next victim. */
+  #isMending = false
   #untilMs = 0
   #frameMs: number | undefined
 
@@ -99,6 +103,7 @@ export class LivingMembers {
       this.#follow(`The first ${half} and the last ${half} cannot reach each other.`)
     } else {
       this.#cluster.heal()
+      this.#isMending = true
       this.#follow('The network is whole again, and the two halves find each other.')
     }
   }
@@ -115,7 +120,7 @@ export class LivingMembers {
       return `The last ${WITNESSES} members stay, to detect the failures. Reload the page to start again.`
     }
     if (this.#isCut.peek()) return 'Mend the network before you break a member.'
-    if (standings.filter(isWell).length > WITNESSES) return undefined
+    if (!this.#isMending && standings.filter(isWell).length > WITNESSES) return undefined
     return 'Wait until more members have recovered.'
   }
 
@@ -132,16 +137,15 @@ export class LivingMembers {
     this.#frameMs = frameMs
     this.#cluster.run(passedMs * SPEED)
     this.#look()
-    const isRecovering =
-      !this.#isCut.peek() &&
-      this.#standings.peek().some((one) => one.state !== 'crashed' && !isWell(one))
-    if (isRecovering || this.#cluster.nowMs < this.#untilMs) requestAnimationFrame(this.#tick)
+    const isChanging = !this.#isCut.peek() && this.#standings.peek().some(isRecovering)
+    if (isChanging || this.#cluster.nowMs < this.#untilMs) requestAnimationFrame(this.#tick)
     else this.#frameMs = undefined
   }
 
   #look(): void {
     const standings = this.#cluster.standings()
     this.#standings.value = standings
+    this.#isMending &&= standings.some(isRecovering)
     this.#obstacle.value = this.#findObstacle(standings)
     this.#file.value =
       this.#victim === undefined ? undefined : this.#script.caseFile(this.#cluster, this.#victim)

@@ -11,6 +11,9 @@ import { DeadOrSlow } from './dead-or-slow.tsx'
 import { Race } from './race.tsx'
 import { playRace, raceSeed } from './runs.ts'
 
+/** A drag of the scroll bar causes no event, so the following also ends after this time. */
+const FOLLOWED_MS = 3000
+
 /** Starts a scene afresh whenever the reader asks for another race. */
 function withEachRace(Scene: FunctionComponent): FunctionComponent {
   return () => <Scene key={raceSeed.value} />
@@ -28,5 +31,20 @@ function* putUp(root: Element): Generator<void> {
   addKeys(RUN_KEYS)
 }
 
+/**
+ * The browser has looked for the scene of the address before it existed. The pictures above it get their
+ * height only after some frames, so the view follows it until the reader acts.
+ */
+function showSceneOfAddress(root: Element): void {
+  const scene = document.getElementById(location.hash.slice(1))
+  if (scene === null) return
+  const observer = new ResizeObserver(() => scene.scrollIntoView())
+  observer.observe(root)
+  const stop = (): void => observer.disconnect()
+  for (const type of ['pointerdown', 'wheel', 'keydown'])
+    addEventListener(type, stop, { once: true })
+  setTimeout(stop, FOLLOWED_MS)
+}
+
 const root = document.querySelector('main')
-if (root !== null) inSlices(putUp(root))
+if (root !== null) inSlices(putUp(root), () => showSceneOfAddress(root))

@@ -75,5 +75,5 @@ export function newSeed(): number {
 
 /** Describes the result of the race. */
 export function raceResult({ rounds, steps }: TracedRun): string {
-  return `With gossip, all ${NODES} know after ${counted(rounds, 'round')}: ${sendsText(steps)}. One node alone needs ${NODES - 1}.`
+  return `With gossip, all ${NODES} know after ${counted(rounds, 'round')}: ${sendsText(steps)}. One node alone needs ${sendsText(NODES - 1)}.`
 }

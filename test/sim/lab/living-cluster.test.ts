@@ -42,3 +42,17 @@ test('two halves declare each other dead, and agree again when the network heals
   cluster.run(60_000)
   expect(names.map((name) => seenAs(cluster, name)?.alive)).toEqual([5, 5, 5, 5, 5, 5])
 })
+
+test('a case has only the evidence since the last fault, not that of an earlier cut', () => {
+  const cluster = begin(4)
+  cluster.cutOff(names.slice(0, 3))
+  cluster.run(40_000)
+  cluster.heal()
+  cluster.run(60_000)
+  cluster.freeze('cat', 60_000)
+  expect(cluster.caseAgainst('cat')).toBeUndefined()
+  cluster.run(20_000)
+  const evidence = cluster.caseAgainst('cat')?.evidence ?? []
+  const outcomes = evidence.flatMap((one) => (one.kind === 'stream' ? one.outcome : []))
+  expect(new Set(outcomes)).toEqual(new Set(['silent']))
+})

@@ -19,11 +19,13 @@ export interface Standing {
   readonly seenAs: Readonly<Record<Status, number>>
 }
 
-/** The evidence against a member, from the member that has most of it. */
+/** The evidence against a member, from the member that has most of it. Its times are on that member's clock. */
 export interface LivingCase {
   readonly seenBy: string
   readonly member: MemberView
   readonly evidence: readonly Evidence[]
+  /** The time of the cluster minus that of `seenBy`. Each member's clock begins elsewhere. */
+  readonly offsetMs: Millis
 }
 
 const SETTLE_MS = 60_000
@@ -41,6 +43,8 @@ export class LivingCluster {
   readonly names: readonly string[]
   readonly #cluster: Cluster
   readonly #stateByName = new Map<string, Standing['state']>()
+  /** When the last fault of a member began. */
+  readonly #faultMsByName = new Map<string, Millis>()
 
   private constructor(cluster: Cluster, names: readonly string[]) {
     this.names = names
@@ -80,19 +84,19 @@ export class LivingCluster {
   /** Kills a process; its machine stays up. */
   crash(name: string): void {
     kill(this.#cluster, name)
-    this.#stateByName.set(name, 'crashed')
+    this.#noteFault(name, 'crashed')
   }
 
   /** Switches off the machine of a member, which then answers nothing. */
   switchOff(name: string): void {
     this.#cluster.crash(name, 'silent')
-    this.#stateByName.set(name, 'crashed')
+    this.#noteFault(name, 'crashed')
   }
 
   /** Pauses a process; its machine still accepts connections. */
   freeze(name: string, ms: Millis): void {
     this.#cluster.pause(name)
-    this.#stateByName.set(name, 'frozen')
+    this.#noteFault(name, 'frozen')
     this.#cluster.agenda.at(this.nowMs + ms, () => {
       this.#cluster.resume(name)
       this.#stateByName.set(name, 'runs')
@@ -121,19 +125,25 @@ export class LivingCluster {
     })
   }
 
-  /** Undefined if no member has any evidence. */
+  /** The case about the last fault of a member. Undefined if no member has evidence from that time. */
   caseAgainst(name: string): LivingCase | undefined {
+    const faultMs = this.#faultMsByName.get(name) ?? 0
     const others = this.names.filter((one) => one !== name && this.#stateByName.get(one) === 'runs')
     const cases = others.flatMap((seenBy) => {
-      const { machine } = this.#cluster.population.member(seenBy).process
+      const { machine, trueOffsetMs: offsetMs } = this.#cluster.population.member(seenBy).process
       const member = machine.memberView(name)
-      return member === undefined ? [] : [{ seenBy, member, evidence: machine.evidence(name) }]
+      const evidence = machine.evidence(name).filter(({ atMs }) => atMs + offsetMs >= faultMs)
+      return member && evidence.length > 0 ? [{ seenBy, member, evidence, offsetMs }] : []
     })
     // The first accuser has most of the evidence; the others only received its message.
-    const accusedMs = ({ evidence }: LivingCase) =>
-      evidence.find(({ kind }) => kind === 'suspect')?.atMs ?? Number.POSITIVE_INFINITY
-    const [first] = cases.sort((one, other) => accusedMs(one) - accusedMs(other))
-    return first !== undefined && first.evidence.length > 0 ? first : undefined
+    const accusedMs = ({ evidence, offsetMs }: LivingCase) =>
+      (evidence.find(({ kind }) => kind === 'suspect')?.atMs ?? Number.POSITIVE_INFINITY) + offsetMs
+    return cases.sort((one, other) => accusedMs(one) - accusedMs(other))[0]
+  }
+
+  #noteFault(name: string, state: Standing['state']): void {
+    this.#stateByName.set(name, state)
+    this.#faultMsByName.set(name, this.nowMs)
   }
 }
 
