@@ -4,16 +4,17 @@ import { useSignal } from '@preact/signals'
 import { render } from 'preact'
 import { useEffect, useRef } from 'preact/hooks'
 
-/** Calls `act` when the key is pressed outside of fields that take text. */
+/** Calls `act` when the key is pressed outside of dialogs. A field that takes text keeps all keys but Escape. */
 export function useKey(key: string, act: () => void): void {
   const latest = useRef(act)
   latest.current = act
   useEffect(() => {
     const onKeyDown = (event: KeyboardEvent): void => {
       const { target, ctrlKey, altKey, metaKey } = event
-      const isTyping =
-        target instanceof Element && target.matches('input:not([type=range]), select, textarea')
-      if (event.key !== key || isTyping || ctrlKey || altKey || metaKey) return
+      const owners =
+        key === 'Escape' ? 'dialog' : 'dialog, input:not([type=range]), select, textarea'
+      const isTaken = target instanceof Element && target.closest(owners) !== null
+      if (event.key !== key || isTaken || ctrlKey || altKey || metaKey) return
       event.preventDefault()
       latest.current()
     }

@@ -43,11 +43,18 @@ async function selectSource(page: Page): Promise<void> {
   await page.getByRole('heading', { name: 'The source' }).waitFor()
 }
 
-test('a link gives the same figures in the browser and on the command line', async () => {
-  const page = await open(LINK)
+/** Runs the command that the page shows. */
+async function runCommand(page: Page, ...more: readonly string[]): Promise<string> {
   const command = (await page.locator('.command code').textContent()) ?? ''
   const [, , ...words] = command.split(' ')
-  const { stdout } = await promisify(execFile)('node', [HEARSAY, ...words, '-o', 'json'])
+  return (await promisify(execFile)('node', [HEARSAY, ...words, ...more])).stdout
+}
+
+const spreadChartOf = (page: Page) => page.getByRole('img', { name: 'other runs' })
+
+test('a link gives the same figures in the browser and on the command line', async () => {
+  const page = await open(LINK)
+  const stdout = await runCommand(page, '-o', 'json')
   const { informedAlive, alive, rounds, sendsInARow, messages, busiest } = JSON.parse(stdout)
   expect(await page.locator('.count').textContent()).toBe(
     `${informedAlive} of ${alive} living nodes know`,
@@ -55,6 +62,66 @@ test('a link gives the same figures in the browser and on the command line', asy
   expect(await page.locator('.bench p.faint').textContent()).toBe(
     `round ${rounds} of ${rounds}, ${sendsInARow} sends in a row, ${messages} messages in all, ${busiest} by the busiest node`,
   )
+})
+
+test('the table and its command have the same rows, without the crashed source', async () => {
+  const page = await open('#loss=30&crash=30&seed=24&down=0@6')
+  await page.getByText('As a table').click()
+  await page.locator('tbody tr').first().waitFor()
+  const rows = await page.locator('tbody tr').allInnerTexts()
+  const printed = (await runCommand(page)).match(/^\d+\t\d+\t\d+/gm)
+  expect(printed).toEqual(rows)
+  expect(rows.at(-1)).toMatch(/\t699$/)
+})
+
+test('the page and its command say when all know, and when the sending stops', async () => {
+  const page = await open('#protocol=memberlist&fanout=3')
+  const outcome = 'All know after 8 rounds, and sending stops after 14 rounds.'
+  expect(await page.locator('.outcome').textContent()).toBe(outcome)
+  expect(await spreadChartOf(page).getAttribute('alt')).toContain(outcome)
+  expect(await runCommand(page)).toMatch(
+    /have the rumor after 8 rounds .*, and sending stops after 14 rounds/,
+  )
+})
+
+test.each([
+  ['#down=0@0', '0 of 999 living nodes know', '0 of 200 other runs reached all'],
+  ['#down=0@6', '999 of 999 living nodes know', '200 of 200 other runs reached all'],
+])('the other runs of %s have the same crash', async (link, reach, others) => {
+  const page = await open(link)
+  expect(await page.locator('.count').textContent()).toBe(reach)
+  const chart = spreadChartOf(page)
+  expect(await chart.getAttribute('alt')).toContain(`. ${others}`)
+  await page.getByText('The exact expectation is known where').waitFor()
+})
+
+test('at 1280×800 the sliders, the result, the picture and its buttons are in view', async () => {
+  const page = await open('', { viewport: { width: 1280, height: 800 } })
+  await page.getByLabel('Messages lost').fill('30')
+  await page.locator('.picker').waitFor()
+  for (const part of ['.settings', '.result', '.picture', '.controls']) {
+    const { y = Number.NaN, height = 0 } = (await page.locator(part).boundingBox()) ?? {}
+    expect(y, part).toBeGreaterThan(0)
+    expect(y + height, part).toBeLessThanOrEqual(800)
+  }
+})
+
+test('Esc closes the card wherever the focus is, but first the list of keys', async () => {
+  const page = await open('#nodes=50')
+  const card = page.locator('.card')
+  await selectSource(page)
+  await card.getByRole('button', { name: 'Crash it here' }).focus()
+  await page.keyboard.press('Escape')
+  await card.waitFor({ state: 'detached' })
+  expect(await page.evaluate('document.activeElement.className')).toBe('picker')
+  await selectSource(page)
+  await page.getByRole('button', { name: 'Keys' }).click()
+  await page.getByRole('dialog').waitFor()
+  await page.keyboard.press('Escape')
+  await page.getByRole('dialog').waitFor({ state: 'detached' })
+  expect(await card.count()).toBe(1)
+  await page.keyboard.press('Escape')
+  await card.waitFor({ state: 'detached' })
 })
 
 test('a node is chosen by keyboard, and its crash becomes part of the link', async () => {

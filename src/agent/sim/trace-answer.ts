@@ -53,7 +53,7 @@ export function traceAnswer(asked: Asked, flags: Flags, print: Printer): Answer 
       print.line()
       print.table(tableOf(rounds))
       print.line()
-      print.prose(verdictOf(figures))
+      print.prose(verdictOf(run))
       if (run.lists.isCut) print.prose('The run was stopped at the limit on messages of --trace.')
     },
   }
@@ -76,12 +76,16 @@ function crashOf(text: string): Crash {
 
 function figuresOf(run: TracedRun) {
   const { alive, knowing } = run.livingAfter(run.steps)
+  const { allKnowAfter } = run
   return {
     nodes: run.nodes,
     alive,
     /** Includes nodes that crashed after they had received the rumor. */
     informed: run.knowingAfter(run.steps),
     informedAlive: knowing,
+    /** Rounds until all living nodes knew; null if they never did. */
+    roundsToAll: allKnowAfter === undefined ? null : run.roundOf(allKnowAfter),
+    /** Rounds until the sending stopped. */
     rounds: run.rounds,
     /** Length of the run: the messages of a node that sends without a pause from start to end. */
     sendsInARow: run.steps,
@@ -95,6 +99,7 @@ function roundRows(run: TracedRun) {
     round,
     sendsInARow: step,
     informed: run.knowingAfter(step),
+    informedAlive: run.livingAfter(step).knowing,
     messages: run.messagesAfter(step),
   }))
 }
@@ -102,7 +107,9 @@ function roundRows(run: TracedRun) {
 function tableOf(rows: ReturnType<typeof roundRows>): Table {
   return {
     columns: ['ROUND', 'SENDS IN A ROW', 'KNOW', 'MESSAGES'],
-    rows: rows.map((row) => Object.values(row).map(String)),
+    rows: rows.map((row) =>
+      [row.round, row.sendsInARow, row.informedAlive, row.messages].map(String),
+    ),
   }
 }
 
@@ -120,10 +127,13 @@ function messageRows(run: TracedRun) {
   return rows
 }
 
-function verdictOf(figures: ReturnType<typeof figuresOf>): string {
-  const { nodes, alive, informedAlive, rounds, sendsInARow, messages, busiest } = figures
+function verdictOf(run: TracedRun): string {
+  const { nodes, alive, informedAlive, rounds, roundsToAll, messages, busiest } = figuresOf(run)
   const reach = `${countText(informedAlive)} of ${counted(alive, alive < nodes ? 'living node' : 'node')}`
-  const length = `${counted(rounds, 'round')} (${counted(sendsInARow, 'send')} in a row)`
+  const after = (round: number) =>
+    `after ${counted(round, 'round')} (${counted(run.lists.roundEnds[round] ?? 0, 'send')} in a row)`
+  const reached = roundsToAll ?? rounds
+  const end = reached < rounds ? `, and sending stops ${after(rounds)}` : ''
   const total = `${counted(messages, 'message')} in total, ${countText(busiest)} from the busiest node`
-  return `${reach} ${informedAlive === 1 ? 'has' : 'have'} the rumor after ${length}; ${total}.`
+  return `${reach} ${informedAlive === 1 ? 'has' : 'have'} the rumor ${after(reached)}${end}; ${total}.`
 }

@@ -3,7 +3,7 @@
 
 import { batch, type ReadonlySignal, type Signal, useSignal } from '@preact/signals'
 import { useEffect, useMemo, useRef } from 'preact/hooks'
-import { type TracedScenario, traceRunInSteps } from '../../sim/lab/traced/trace.ts'
+import { traceRunInSteps } from '../../sim/lab/traced/trace.ts'
 import type { TracedRun } from '../../sim/lab/traced/traced-run.ts'
 import { Player } from '../picture/player.ts'
 import { inSlices } from '../slices.ts'
@@ -25,9 +25,9 @@ export interface Bench {
   readonly problems: ReadonlySignal<readonly string[]>
   /** True while the run of the settings is being simulated. */
   readonly isWorking: ReadonlySignal<boolean>
-  /** The last completed run and its scenario; while working, those of the previous settings. */
+  /** The last completed run and its settings; while working, the previous ones. */
   readonly run: ReadonlySignal<TracedRun>
-  readonly scenario: ReadonlySignal<TracedScenario>
+  readonly applied: ReadonlySignal<Settings>
   readonly player: Player
   readonly selected: Signal<number | undefined>
   readonly change: (changed: Partial<Settings>) => void
@@ -41,7 +41,7 @@ export function useBench(link: Link, first: TracedRun): Bench {
   const problems = useSignal(link.problems)
   const isWorking = useSignal(false)
   const run = useSignal(first)
-  const scenario = useSignal(scenarioOf(settings.peek()))
+  const applied = useSignal(link.settings)
   const player = useMemo(
     () => new Player({ last: () => run.peek().steps, stepMs: () => STEP_MS }),
     [run],
@@ -56,7 +56,7 @@ export function useBench(link: Link, first: TracedRun): Bench {
     stopWork.current = playRun(next, (played) => {
       batch(() => {
         run.value = played
-        scenario.value = scenarioOf(next)
+        applied.value = next
         isWorking.value = false
         if ((selected.peek() ?? 0) >= played.nodes) selected.value = undefined
         show()
@@ -102,7 +102,7 @@ export function useBench(link: Link, first: TracedRun): Bench {
       if (wasPlaying) player.play()
     })
   }
-  return { settings, problems, isWorking, scenario, run, player, selected, change, toggleCrash }
+  return { settings, problems, isWorking, applied, run, player, selected, change, toggleCrash }
 }
 
 /** Simulates a run in slices and passes it to `use`; the returned function stops the work. */

@@ -1,4 +1,4 @@
-// The charts beside a run: how many nodes know after each round, with the range of 200 other runs
+// The charts beside a run: how many nodes know after each round, with the range of other runs
 // and the exact expectation, and how many messages each node sent. They are computed in slices, so
 // that the page stays responsive.
 
@@ -7,46 +7,41 @@ import { useEffect } from 'preact/hooks'
 import type { Size } from '../../sim/lab/charts/frame.ts'
 import { sendsChart } from '../../sim/lab/charts/sends-chart.ts'
 import { spreadChart } from '../../sim/lab/charts/spread-chart.ts'
-import { seedOfRun } from '../../sim/lab/rounds/draws.ts'
 import { exactSpreadInSteps, hasExactSpread } from '../../sim/lab/rounds/exact/spread.ts'
-import { Runner } from '../../sim/lab/rounds/runner.ts'
-import { Sampler } from '../../sim/lab/rounds/sample.ts'
-import { type Summary, summarise } from '../../sim/lab/rounds/summary.ts'
-import type { TracedScenario } from '../../sim/lab/traced/trace.ts'
+import { choosesNodes, type OtherRuns, otherRunsInSteps } from '../../sim/lab/traced/other-runs.ts'
+import { TRACED_NODES_MAX, type TracedScenario } from '../../sim/lab/traced/trace.ts'
 import type { TracedRun } from '../../sim/lab/traced/traced-run.ts'
+import { outcomeText } from '../picture/run-text.ts'
 import { counted } from '../plurals.ts'
 import { inSlices } from '../slices.ts'
-
-const RUNS = 200
-/** The most nodes of the laboratory. */
-const NODES_MAX = 10_000
+import { type Settings, scenarioOf } from './settings.ts'
 
 export interface ChartsProps {
   readonly run: TracedRun
-  readonly scenario: TracedScenario
+  /** Those of the run. */
+  readonly settings: Settings
 }
 
-export function Charts({ run, scenario }: ChartsProps) {
+export function Charts({ run, settings }: ChartsProps) {
   const sends = useSignal('')
   const spread = useSignal('')
   useEffect(() => {
     const work = function* (): Generator<void> {
       spread.value = ''
-      sends.value = sendsOf(run, scenario)
-      yield* drawSpread(run, scenario, spread)
+      sends.value = sendsOf(run, settings.protocol)
+      yield* drawSpread(run, settings, spread)
     }
     return inSlices(work())
-  }, [run, scenario, sends, spread])
+  }, [run, settings, sends, spread])
   return (
     <div class="charts">
-      {spread.value === '' ? (
-        <p class="faint">Playing {RUNS} other runs …</p>
-      ) : (
-        <Chart svg={spread} />
-      )}
+      {spread.value === '' ? <p class="faint">Playing other runs …</p> : <Chart svg={spread} />}
       {sends.value !== '' && <Chart svg={sends} />}
-      {!hasExactSpread(scenario, NODES_MAX) && (
-        <p class="faint">The exact expectation is known where everyone who knows tells others.</p>
+      {!hasLaw(settings) && (
+        <p class="faint">
+          The exact expectation is known where everyone who knows tells others, and no single node
+          is crashed or left up.
+        </p>
       )}
     </div>
   )
@@ -58,27 +53,25 @@ function Chart({ svg }: { readonly svg: ReadonlySignal<string> }) {
   return <img src={`data:image/svg+xml,${encodeURIComponent(svg.value)}`} alt={text} />
 }
 
+function hasLaw(settings: Settings): boolean {
+  return !choosesNodes(settings) && hasExactSpread(scenarioOf(settings), TRACED_NODES_MAX)
+}
+
 function* drawSpread(
   run: TracedRun,
-  scenario: TracedScenario,
+  settings: Settings,
   shown: { value: string },
 ): Generator<void> {
-  const runner = new Runner(scenario)
-  const sampler = new Sampler()
-  for (let other = 0; other < RUNS; other++) {
-    yield
-    sampler.add(yield* runner.runInSteps(seedOfRun(run.lists.seed, other)))
-  }
+  const scenario = scenarioOf(settings)
+  const others = yield* otherRunsInSteps(scenario, settings)
   yield
-  const summary = summarise(scenario, sampler.sample())
+  shown.value = spreadOf(run, others, undefined)
   yield
-  shown.value = spreadOf(run, summary, undefined)
-  yield
-  if (!hasExactSpread(scenario, NODES_MAX)) return
-  const law = yield* exactSpreadInSteps(scenario, NODES_MAX)
+  if (!hasLaw(settings)) return
+  const law = yield* exactSpreadInSteps(scenario, TRACED_NODES_MAX)
   shown.value = spreadOf(
     run,
-    summary,
+    others,
     law.byRound.map(({ mean }) => mean / law.plan.alive),
   )
 }
@@ -90,43 +83,30 @@ function chartSize(): Size {
     : { width: 620, height: 400 }
 }
 
-function spreadOf(run: TracedRun, summary: Summary, exact: readonly number[] | undefined): string {
-  const { alive } = summary.plan
-  const rounds = Math.max(run.rounds, summary.byRound.length - 1)
+function spreadOf(run: TracedRun, others: OtherRuns, exact: readonly number[] | undefined): string {
   return spreadChart({
     size: chartSize(),
     caption: {
       id: 'spread',
       title: 'Who knows after each round',
-      subtitle: `mean and 90 % band of ${summary.runs} other runs${exact === undefined ? '' : ', and the exact law'}`,
-      description: `This run took ${counted(run.rounds, 'round')}. ${othersOf(summary)}`,
+      subtitle: `mean and 90 % band of ${others.runs} other runs${exact === undefined ? '' : ', and the exact law'}`,
+      description: `${outcomeText(run)} ${othersOf(others)}`,
     },
-    runs: summary.runs,
-    rows: summary.byRound.slice(0, rounds + 1).map(({ round, informed }) => ({
-      round,
-      mean: informed.mean / alive,
-      low: informed.p5 / alive,
-      high: informed.p95 / alive,
-    })),
-    formula: {
-      label: 'this run',
-      shares: [...run.lists.roundEnds].map((end) => {
-        const living = run.livingAfter(end)
-        return living.knowing / Math.max(1, living.alive)
-      }),
-    },
+    runs: others.runs,
+    rows: others.byRound.map((band, round) => ({ round, ...band })),
+    formula: { label: 'this run', shares: run.sharesByRound() },
     ...(exact === undefined ? {} : { exact }),
   })
 }
 
-function othersOf({ runs, toAll }: Summary): string {
+function othersOf({ runs, toAll }: OtherRuns): string {
   const reached = `${toAll.count} of ${runs} other runs reached all living nodes`
   return toAll.count === 0
     ? `${reached}.`
     : `${reached}, after a median of ${counted(toAll.p50, 'round')}.`
 }
 
-function sendsOf(run: TracedRun, { protocol }: TracedScenario): string {
+function sendsOf(run: TracedRun, protocol: TracedScenario['protocol']): string {
   const nodesBySends = new Map<number, number>()
   for (let node = 0; node < run.nodes; node++) {
     const sent = run.sentBy(node).length

@@ -7,7 +7,7 @@ import { Controls } from '../explorer/controls.tsx'
 import { newSeed } from '../explorer/runs.ts'
 import { AsTable } from '../picture/as-table.tsx'
 import { Legend } from '../picture/legend.tsx'
-import { reachText, sendsText } from '../picture/run-text.ts'
+import { outcomeText, reachText, sendsText } from '../picture/run-text.ts'
 import { RunView } from '../picture/run-view.tsx'
 import { counted } from '../plurals.ts'
 import { type Bench, useBench } from './bench.ts'
@@ -17,10 +17,12 @@ import { commandOf, type Link } from './settings.ts'
 import { SettingsForm } from './settings-form.tsx'
 
 export const WORKING = 'Simulating the run …'
+/** With this height over width, a laptop shows the sliders, the picture and its buttons at once. */
+const WIDE_SHAPE = 0.34
 
 export function Laboratory({ link, first }: { readonly link: Link; readonly first: TracedRun }) {
   const bench = useBench(link, first)
-  const { run, player, settings, scenario, selected, change } = bench
+  const { run, player, settings, applied, selected, change } = bench
   return (
     <section class="scene">
       <h1>Change it yourself</h1>
@@ -45,12 +47,15 @@ export function Laboratory({ link, first }: { readonly link: Link; readonly firs
             onCrash={bench.toggleCrash}
             onClose={() => {
               selected.value = undefined
+              // The focus would otherwise end with the card.
+              if (document.activeElement?.closest('.card'))
+                document.querySelector<HTMLElement>('.picker')?.focus()
             }}
           />
         )}
       </div>
       <Controls player={player} run={run.value} onNewRun={() => change({ seed: newSeed() })} />
-      <Charts run={run.value} scenario={scenario.value} />
+      <Charts run={run.value} settings={applied.value} />
       <AsTable run={run.value} columns={[{ title: 'Living nodes that know', run: run.value }]} />
       <h2>The same run on the command line</h2>
       <CommandLine text={`npx ${commandOf(settings.value)}`} />
@@ -66,8 +71,13 @@ function Picture({ run: { value: run }, player, selected, isWorking }: Bench) {
       <p class="working" role="status">
         {isWorking.value && WORKING}
       </p>
+      <div class="result">
+        <p class="count">{reach}</p>
+        <p class="outcome">{outcomeText(run)}</p>
+      </div>
       <RunView
         run={run}
+        shape={matchMedia('(max-width: 760px)').matches ? undefined : WIDE_SHAPE}
         player={player}
         label={reach}
         selected={selected.value}
@@ -75,7 +85,6 @@ function Picture({ run: { value: run }, player, selected, isWorking }: Bench) {
           selected.value = node
         }}
       />
-      <p class="count">{reach}</p>
       <p class="faint">
         round {run.roundOf(steps)} of {run.rounds}, {sendsText(steps)},{' '}
         {counted(run.messagesAfter(steps), 'message')} in all, {run.busiestAfter(steps)} by the

@@ -2,6 +2,7 @@
 // and when it crashed.
 
 import { FATE, type TracedMessage, type TracedRun } from '../../sim/lab/traced/traced-run.ts'
+import { useKey } from '../keys.tsx'
 import { crashText, sendsText } from '../picture/run-text.ts'
 import { counted } from '../plurals.ts'
 
@@ -18,6 +19,7 @@ export interface NodeCardProps {
 const TOLD_SHOWN_MAX = 24
 
 export function NodeCard({ run, node, isWorking, onSelect, onCrash, onClose }: NodeCardProps) {
+  useKey('Escape', onClose)
   const sent = [...run.sentBy(node)].map((index) => run.message(index))
   const crash = crashText(run, node, 'It')
   return (

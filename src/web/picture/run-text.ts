@@ -14,6 +14,17 @@ export function sendsText(steps: number): string {
   return `${counted(steps, 'send')} in a row`
 }
 
+/** Says when all living nodes know, and when the sending stops if that is later. */
+export function outcomeText(run: TracedRun): string {
+  const { allKnowAfter, rounds } = run
+  const end = `after ${counted(rounds, 'round')}`
+  if (run.lists.isCut && allKnowAfter === undefined) return `Not all know ${end}.`
+  if (allKnowAfter === undefined) return `Sending stops ${end}, before all know.`
+  const toAll = run.roundOf(allKnowAfter)
+  const all = `All know after ${counted(toAll, 'round')}`
+  return toAll === rounds || run.lists.isCut ? `${all}.` : `${all}, and sending stops ${end}.`
+}
+
 /** Says when a node crashes, in a sentence about `subject`; undefined if it never does. */
 export function crashText(run: TracedRun, node: number, subject: string): string | undefined {
   const at = run.lists.crashedAt[node] ?? -1

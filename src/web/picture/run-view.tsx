@@ -16,7 +16,7 @@ export interface RunViewProps {
   /** Describes the picture for people who cannot see it. */
   readonly label: string
   /** Height over width. */
-  readonly shape?: number
+  readonly shape?: number | undefined
   /** Returns the positions of the nodes; a grid by default. */
   readonly layout?: ((run: TracedRun, box: Box) => Layout) | undefined
   readonly style?: ((run: TracedRun, steps: number) => Partial<PictureStyle>) | undefined

@@ -108,16 +108,21 @@ export class TracedRun {
     }
   }
 
+  /** The share of the living nodes that know after each round, from round 0. */
+  sharesByRound(): readonly number[] {
+    return Array.from(this.lists.roundEnds, (end) => {
+      const { alive, knowing } = this.livingAfter(end)
+      return knowing / Math.max(1, alive)
+    })
+  }
+
   /** The first step after which all living nodes know; undefined if they never do. */
   get allKnowAfter(): number | undefined {
-    const { heardAt } = this.lists
-    let last = 0
-    for (let node = 0; node < this.nodes; node++) {
-      if (this.hasCrashed(node, this.steps) && heardAt[node] === -1) continue
-      if (heardAt[node] === -1) return undefined
-      last = Math.max(last, heardAt[node] as number)
+    for (let step = 0; step <= this.steps; step++) {
+      const { alive, knowing } = this.livingAfter(step)
+      if (alive > 0 && knowing === alive) return step
     }
-    return last
+    return undefined
   }
 
   hasHeard(node: number, step: number): boolean {

@@ -107,6 +107,17 @@ test('a spared node starts alive, and a node crashes once, at the earliest of it
   expect(heardAt[99]).toBeGreaterThan(0)
 })
 
+test('all living nodes know only once the last one that lacks the rumor has crashed', () => {
+  const scenario = { protocol: 'memberlist', nodes: 20, fanout: 1, loss: 0.7 } as const
+  const runs = Array.from({ length: 20 }, (_, seed) => traceRun(scenario, { seed }))
+  const { lists, steps } =
+    runs.find((run) => run.allKnowAfter === undefined) ?? expect.fail('all reached all')
+  const crashes = [...lists.heardAt].flatMap((at, node) =>
+    at === -1 ? { node, afterStep: steps } : [],
+  )
+  expect(traceRun(scenario, { seed: lists.seed, crashes }).allKnowAfter).toBe(steps)
+})
+
 test('a node that would crash after the end of the run counts as missed', () => {
   const crashes = [{ node: 1, afterStep: 500 }]
   const run = traceRun({ protocol: 'direct', nodes: 2, loss: 1 }, { seed: 1, crashes })
