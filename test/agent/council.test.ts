@@ -22,8 +22,8 @@ async function seated(nodes: number, seeds: 'name' | 'fixed') {
   const cluster = await simCluster({ nodes, seeds, options })
   await cluster.run(70_000)
   const [finding] = await findingsOn(cluster, 'n1')
-  expect(finding).toMatchObject({ severity: 'ok', message: expect.stringMatching(/^seats: /) })
-  const seats = finding?.message.slice('seats: '.length).split(/, | and /) ?? []
+  expect(finding).toMatchObject({ severity: 'ok', message: expect.stringMatching(/^voters: /) })
+  const seats = finding?.message.slice('voters: '.length).split(/, | and /) ?? []
   const others = cluster.nodes.map(({ name }) => name).filter((name) => !seats.includes(name))
   return { cluster, seats, others }
 }

@@ -50,6 +50,20 @@ export function jobsOf({ members }: Survey) {
     .sort((a, b) => b.running.length - a.running.length || byName(a, b))
 }
 
+/** The singletons that run, each with its member. */
+export function singletonsOf(survey: Survey) {
+  return jobsOf(survey).flatMap(({ running, member, errors }) =>
+    running.flatMap(({ kind, key, forMs }) =>
+      kind === 'singleton' ? { name: key, member, forMs, errors } : [],
+    ),
+  )
+}
+
+/** The members that grant locks and jobs, as the member `seenBy` knows them. Empty before they are chosen. */
+export function votersOf({ members }: Survey, seenBy: string): readonly string[] {
+  return members.find(({ member }) => member === seenBy)?.council?.seats.toSorted() ?? []
+}
+
 /** One row for each lock; it has two holders only after a partition. Those with the longest wait come first. */
 export function locksOf({ members }: Survey) {
   const { rowOf, sorted } = table((name) => ({
