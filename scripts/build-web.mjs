@@ -6,6 +6,7 @@ import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { manualPages } from './manual-pages.mjs'
 import { writeOutput } from './output.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
@@ -24,7 +25,7 @@ if (!isBuilt || readFileSync(built, 'utf8') !== sources) {
 
 function hashOfSources() {
   const hash = createHash('sha256')
-  const folders = ['src', 'scripts'].flatMap((folder) =>
+  const folders = ['src', 'scripts', 'docs'].flatMap((folder) =>
     readdirSync(root + folder, { recursive: true, withFileTypes: true }).filter((one) =>
       one.isFile(),
     ),
@@ -70,6 +71,7 @@ function styles() {
     'dashboard/dashboard.css',
     'case/case.css',
     'state/state.css',
+    'findings/manual.css',
   ]
   return paths.map((path) => [path.split('/')[1], readFileSync(`${source}/${path}`)])
 }
@@ -85,7 +87,10 @@ async function pages() {
     server: { middlewareMode: true, hmr: false, ws: false, watch: null },
   })
   const { stillRace } = await server.ssrLoadModule('/explorer/still.ts')
+  const { manualLink } = await server.ssrLoadModule('/findings/manual-link.ts')
+  const { faultTable } = await server.ssrLoadModule(`${root}src/host/reports/faults/fault-table.ts`)
   await server.close()
+  const named = Object.values(faultTable).map((fault) => `docs/${fault.page}`)
   const page = readFileSync(`${source}/explorer/index.html`, 'utf8')
   return [
     ['index.html', page.replace('<!-- still picture -->', stillRace())],
@@ -93,5 +98,6 @@ async function pages() {
       `${name}.html`,
       readFileSync(`${source}/${name}/index.html`),
     ]),
+    ...manualPages(named, manualLink),
   ]
 }

@@ -9,7 +9,7 @@ const target = resolve(process.argv[2] ?? 'build/site')
 mkdirSync(target, { recursive: true })
 cpSync(fileURLToPath(new URL('../dist/web/', import.meta.url)), target, {
   recursive: true,
-  // The dashboard shows a running cluster: it needs an agent.
-  filter: (path) => !basename(path).startsWith('dashboard.'),
+  // The dashboard shows a running cluster: it needs an agent. Only it links to the manual.
+  filter: (path) => !/^(dashboard|manual)\./.test(basename(path)),
 })
 console.log(`${target}/index.html`)

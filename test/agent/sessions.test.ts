@@ -35,6 +35,24 @@ test('the cookie of a new token replaces the old one of its port, and no other',
   expect(nameOf('old', 'localhost:7981')).not.toBe(nameOf('old', 'localhost:7980'))
 })
 
+test('only the cookie of another token for this port is outdated', () => {
+  const cookieOf = (token: string, host: string) =>
+    new Sessions({ token, mayWrite: false }).cookie(host).split(';')[0]
+  const sessions = new Sessions({ token: 'new', mayWrite: false })
+  const cookies = [
+    cookieOf('old', 'a:7980'),
+    cookieOf('old', 'a:7981'),
+    cookieOf('new', 'a:7980'),
+    undefined,
+  ]
+  expect(cookies.map((one) => sessions.isOutdated(one, 'a:7980'))).toEqual([
+    true,
+    false,
+    false,
+    false,
+  ])
+})
+
 test('a wrong token opens no session', async () => {
   await using agent = await startAgent(['--ui'])
   const answer = await open(agent, 'guess')

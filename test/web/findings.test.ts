@@ -40,10 +40,10 @@ test('a fault on another member is on the first page, with the words of doctor a
     await headline(page, 'The members report 1 finding.')
     const words = `a listener or another callback threw: 1 time on bob (topic ${HOSTILE}`
     const finding = page.getByRole('listitem').filter({ hasText: words })
-    await finding.getByText('docs/troubleshooting/messages.md').waitFor()
+    await finding.getByRole('link', { name: 'docs/troubleshooting/messages.md' }).waitFor()
     expect(await violations(page)).toEqual([])
 
-    await finding.getByRole('link').click()
+    await finding.getByRole('link', { name: 'Requests and jobs' }).click()
     await headline(page, 'There are findings about listeners.')
     await finding.waitFor()
     await page.getByRole('row', { name: `${HOSTILE} bob 1 1 0 0 1` }).waitFor()

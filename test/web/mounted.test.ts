@@ -9,7 +9,7 @@ import { join } from 'node:path'
 import type { Browser } from 'playwright-core'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { FakeWorld } from '../agent/support/fake-world.ts'
-import { startBrowser } from './support/browser.ts'
+import { headline, startBrowser } from './support/browser.ts'
 import { serveClosed } from './support/served.ts'
 
 const TOKEN = 'a-token-of-sixteen-letters-or-more'
@@ -64,6 +64,7 @@ test('the link opens the dashboard and leaves the address, and an outdated one l
   page.on('request', (request) => urls.push(request.url()))
   await page.goto(`${served.url}#token=outdated`)
   await page.getByRole('heading', { name: 'This member needs its token' }).waitFor()
+  await page.getByText('The link that you opened has another token').waitFor()
   expect(await page.locator('body').textContent()).not.toContain('ann')
   for (const tab of [page, await (await browser.newContext()).newPage()]) {
     await tab.goto(served.link)
@@ -73,4 +74,24 @@ test('the link opens the dashboard and leaves the address, and an outdated one l
   }
   expect(urls.join()).not.toContain(served.token)
   await served.close()
+})
+
+test('an agent that restarts with a new token says so, also after a reload, and its new link opens it', async () => {
+  const start = async () =>
+    serveClosed(await new FakeWorld().createNode({ name: 'ann' }), { server })
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/hearsay/`
+  const first = await start()
+  const page = await (await browser.newContext()).newPage()
+  await page.goto(`${url}#token=${first.token}`)
+  await headline(page, 'ann is alone')
+  await first.close()
+  const second = await start()
+  await headline(page, 'This member has a new token.')
+  await page.getByText('It has restarted').waitFor()
+  await page.reload()
+  await headline(page, 'This member has a new token.')
+  await page.goto(`${url}#token=${second.token}`)
+  await headline(page, 'ann is alone')
+  await page.context().close()
+  await second.close()
 })

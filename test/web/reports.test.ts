@@ -100,7 +100,7 @@ test('the finding `unreadable` leads to the key and the reason', async () => {
   await ann.state.map('prices', { codec: codecs.text() }).set('tea', 'cheap', { acks: 'all' })
   expect(() => bob.state.map('prices').get('tea')).toThrow('cannot read "tea"')
   await open('#now')
-  await page.locator('.findings').getByRole('link').click()
+  await page.locator('.findings').getByRole('link', { name: 'Shared values' }).click()
   await headline(page, 'The members report 1 finding about shared values.')
   const row = page.getByRole('row', { name: /prices › tea bob .*not valid JSON/ })
   await row.waitFor()

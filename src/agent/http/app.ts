@@ -107,7 +107,10 @@ function isStream(id: RouteId): id is StreamRouteId {
 
 /** Adds the routes that only the pages use. A browser sends the token once to get a session. */
 function openSessions(app: Hono, sessions: Sessions, options: AppOptions): void {
-  app.get('/session', () => jsonResponse(200, { mayWrite: sessions.mayWrite }))
+  app.get('/session', ({ req }) => {
+    const isOutdated = sessions.isOutdated(req.header('cookie'), req.header('host') ?? '')
+    return jsonResponse(200, { mayWrite: sessions.mayWrite, isOutdated })
+  })
   app.post('/session', async (context) => {
     const refusal = await judge({ ...options, sessions: undefined }, { scope: 'admin' }, context)
     if (refusal !== undefined) return refusalResponse(refusal)

@@ -19,8 +19,12 @@ export class Sessions {
    * to all ports of a host, so each port has one name: the next token replaces it, and none pile up.
    */
   cookie(host: string): string {
-    const port = /:(\d+)$/.exec(host)?.[1] ?? 'session'
-    return `hearsay-${port}=${this.#value.toString('base64url')}; HttpOnly; SameSite=Strict`
+    return `${cookieName(host)}=${this.#value.toString('base64url')}; HttpOnly; SameSite=Strict`
+  }
+
+  /** Whether the browser has a session of this address, but from another token. */
+  isOutdated(header: string | undefined, host: string): boolean {
+    return header?.includes(`${cookieName(host)}=`) === true && !this.admits(header, 'read')
   }
 
   /** Whether a request with this `Cookie` header may use a route of this scope. */
@@ -32,6 +36,8 @@ export class Sessions {
     })
   }
 }
+
+const cookieName = (host: string): string => `hearsay-${/:(\d+)$/.exec(host)?.[1] ?? 'session'}`
 
 /** The address of a dashboard that opens without a question. A browser sends no fragment, so no log gets the token. */
 export const linkOf = (url: string, token: string): string => `${url}/#token=${token}`

@@ -1,11 +1,12 @@
 // The page Requests and jobs: the history of scheduled jobs, rates over time, the slowest receiver, and the
-// jobs, locks, requests and topics of all members.
+// jobs, singletons, locks, requests and topics of all members.
 
 import {
   gapsOf,
   jobsOf,
   locksOf,
   requestsOf,
+  singletonsOf,
   slowMembersOf,
   topicsOf,
 } from '../../agent/activity/summary.ts'
@@ -17,13 +18,14 @@ import { listText, spanText } from '../case/case-summary.ts'
 import { type ActivityJson, Findings, useActivity } from '../findings/findings.tsx'
 import { isCoverage, isFault, subjectOf } from '../findings/subjects.ts'
 import { counted } from '../plurals.ts'
+import { type Heard, silentText } from './heard.ts'
+import { Locks, Singletons } from './locks.tsx'
 import { RateCharts } from './rate-charts.tsx'
 import { failingHeadline, Schedules } from './schedules.tsx'
-import { Table } from './table.tsx'
+import { cellText, Table } from './table.tsx'
 
 const EVERY_MS = 3000
 const SLOW_MS = 250
-const NAMES_MAX = 5
 
 export function Activity() {
   const { answer, problem } = useActivity(EVERY_MS)
@@ -52,14 +54,15 @@ function Reports({ survey }: { readonly survey: ActivityJson }) {
       </p>
       {gapsOf(survey).map(({ names, reason }) => (
         <p key={reason}>
-          {namesText(names)}: {reason}.
+          {cellText(names)}: {reason}.
         </p>
       ))}
       <Schedules survey={survey} />
       <h2>Rates</h2>
       <RateCharts survey={survey} />
-      <Jobs survey={survey} />
-      <Locks survey={survey} />
+      <Jobs heard={survey.heard} />
+      <Singletons heard={survey.heard} />
+      <Locks heard={survey.heard} />
       <Table
         title="Requests"
         columns={['request', 'ended', 'errors', 'mean time']}
@@ -83,7 +86,7 @@ function Reports({ survey }: { readonly survey: ActivityJson }) {
         ]}
         rows={topicsOf(survey).map((row) => [
           row.name,
-          namesText(row.subscribers),
+          cellText(row.subscribers),
           row.published,
           row.received,
           row.errors,
@@ -146,46 +149,29 @@ function SlowMembers({ survey }: { readonly survey: Survey }) {
   if (slow.length === 0) return null
   return (
     <p>
-      The event loop blocks again and again on {namesText(slow)}. A slow member delays{' '}
-      {SLOWED_CALLS}. Next: {SLOW_FIX}.
+      The event loop blocks again and again on {cellText(slow)}. A slow member delays {SLOWED_CALLS}
+      . Next: {SLOW_FIX}.
     </p>
   )
 }
 
-function Jobs({ survey }: { readonly survey: Survey }) {
+/** Running singletons have a table of their own. */
+function otherJobsOf(survey: Survey) {
+  return jobsOf(survey).filter(({ running }) => !running.some(({ kind }) => kind === 'singleton'))
+}
+
+function Jobs({ heard }: { readonly heard: Heard }) {
   return (
     <Table
       title="Jobs"
       columns={['job', 'member', 'running', 'ended', 'errors']}
-      rows={jobsOf(survey).map(({ name, member, running, count, errors }) => {
+      rows={otherJobsOf(heard).map(({ name, member, running, count, errors }) => {
         const runs = running.map(({ key, forMs }) => `${key} for ${spanText(forMs)}`)
-        return [name, member, namesText(runs), count, errors]
+        return [name, silentText(heard, member) ?? member, cellText(runs), count, errors]
       })}
-      hasMore={survey.members.some((one) => one.moreRunning)}
+      hasMore={heard.members.some((one) => one.moreRunning)}
     />
   )
-}
-
-function Locks({ survey }: { readonly survey: Survey }) {
-  return (
-    <Table
-      title="Locks"
-      columns={['lock', 'holder', 'longest wait', 'waiting calls', 'timed out']}
-      rows={locksOf(survey).map(({ name, holders, waiting, waitMs, timedOut }) => [
-        name,
-        namesText(holders.map(({ member, forMs }) => `${member} for ${spanText(forMs)}`)),
-        waiting > 0 ? spanText(waitMs) : '–',
-        waiting,
-        timedOut,
-      ])}
-      hasMore={survey.members.some((one) => one.moreLocks)}
-    />
-  )
-}
-
-function namesText(names: readonly string[]): string {
-  const more = names.length > NAMES_MAX ? [`${names.length - NAMES_MAX} more`] : []
-  return listText([...names.slice(0, NAMES_MAX), ...more]) || '–'
 }
 
 function faultsHeadline(faults: readonly Finding[]): string | undefined {
@@ -194,13 +180,14 @@ function faultsHeadline(faults: readonly Finding[]): string | undefined {
 }
 
 /** Counts what the page lists. It denies faults only if all members were checked. */
-function calmHeadline(survey: Survey, isChecked: boolean): string {
+function calmHeadline(survey: ActivityJson, isChecked: boolean): string {
   const scheduled = survey.schedules.length
   const counts = Object.entries({
     'scheduled job': scheduled,
     // The table of jobs has the scheduled ones too, under other names.
-    job: scheduled > 0 ? 0 : new Set(jobsOf(survey).map(({ name }) => name)).size,
-    lock: locksOf(survey).length,
+    job: scheduled > 0 ? 0 : new Set(otherJobsOf(survey.heard).map(({ name }) => name)).size,
+    singleton: singletonsOf(survey.heard).length,
+    lock: locksOf(survey.heard).length,
     'request name': requestsOf(survey).length,
     topic: topicsOf(survey).length,
   }).flatMap(([noun, count]) => (count > 0 ? counted(count, noun) : []))
@@ -211,9 +198,9 @@ function calmHeadline(survey: Survey, isChecked: boolean): string {
 function linkHeadline(survey: Survey, slowest: Queue | undefined) {
   const failed = survey.members.find(({ unreachable }) => unreachable.length > 0)
   if (failed !== undefined)
-    return `${failed.member} could not reach ${namesText(failed.unreachable)} over TCP.`
+    return `${failed.member} could not reach ${cellText(failed.unreachable)} over TCP.`
   const slow = slowMembersOf(survey).map(({ name }) => name)
-  if (slow.length > 0) return `${namesText(slow)} ${slow.length > 1 ? 'are' : 'is'} slow.`
+  if (slow.length > 0) return `${cellText(slow)} ${slow.length > 1 ? 'are' : 'is'} slow.`
   if (slowest === undefined || slowest.waitMs < SLOW_MS) return undefined
   return `${slowest.to} is the slowest receiver: a message has waited ${spanText(slowest.waitMs)}.`
 }

@@ -23,6 +23,13 @@ export interface Health {
   readonly healthScore: number
 }
 
+interface Session {
+  /** Whether this page may change things. */
+  readonly mayWrite: boolean
+  /** This browser has sent a token earlier, and the agent now has another. */
+  readonly isOutdated: boolean
+}
+
 /** The status of an `ApiError` without an answer of the agent. */
 const SILENCE = 0
 
@@ -84,8 +91,7 @@ export async function request<T>(method: string, path: string, sent: Sent = {}):
 export const get = <T>(path: string, timeoutMs?: number): Promise<T> =>
   request('GET', path, { timeoutMs })
 
-/** Tells whether this page may change things. */
-export const session = (): Promise<{ readonly mayWrite: boolean }> => get('session')
+export const session = (): Promise<Session> => get('session')
 /** Makes every reachable member forget a member that has failed or left. */
 export const remove = (name: string): Promise<unknown> =>
   request('POST', `v1/members/${encodeURIComponent(name)}/remove?all=true`, { json: {} })

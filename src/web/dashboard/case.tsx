@@ -1,6 +1,7 @@
 // The page Failures: the evidence about one member, as five questions and a time line.
 
 import { useSignal } from '@preact/signals'
+import { useEffect } from 'preact/hooks'
 import { CaseCard } from '../case/case-card.tsx'
 import { agoText, summarizeCase } from '../case/case-summary.ts'
 import { type CaseJson, get, remove } from './api.ts'
@@ -15,7 +16,11 @@ import { useWhy } from './use-why.ts'
 export function Case({ name }: { readonly name: string }) {
   const { answer, problem } = useWhy(name)
   const isForgotten = useSignal(false)
-  if (isForgotten.value) return <Forgotten name={name} />
+  const isLiving = ['alive', 'suspect'].includes(answer.value?.member.status ?? '')
+  useEffect(() => {
+    if (isLiving) isForgotten.value = false
+  }, [isLiving, isForgotten])
+  if (isForgotten.value && !isLiving) return <Forgotten name={name} />
   if (problem.value !== '') return <h1>{problem}</h1>
   if (answer.value === undefined) return <h1>{name}</h1>
   const summary = summarizeCase(answer.value)

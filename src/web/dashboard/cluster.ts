@@ -13,7 +13,7 @@ import {
   views,
 } from './api.ts'
 import { EventStream, type Rumor } from './event-stream.ts'
-import { needsToken } from './token.tsx'
+import { checkSession, needsToken } from './token.tsx'
 
 const REFRESH_MS = 5000
 /** How often ages and open suspicions are updated. */
@@ -111,8 +111,17 @@ async function refresh(): Promise<void> {
     if (stream.isRefused) stream.open()
     changes.value++
   } catch (error) {
-    line.value = needsToken(error) ? 'locked' : 'lost'
+    if (needsToken(error)) await lock()
+    else line.value = 'lost'
   }
+}
+
+/** Another process may answer now, so the members of the former one are dropped. */
+async function lock(): Promise<void> {
+  await checkSession()
+  list.value = []
+  readAtMs.value = undefined
+  line.value = 'locked'
 }
 
 async function compare(): Promise<void> {

@@ -12,7 +12,7 @@ export function SeenBy() {
 
 function seenByText(): string {
   if (line.value === 'connecting') return 'asking the agent …'
-  if (line.value === 'locked' || readAtMs.value === undefined) return 'not connected yet'
+  if (readAtMs.value === undefined) return 'not connected'
   const ageMs = nowMs.value - readAtMs.value
   if (line.value === 'live' && ageMs <= STALE_MS) return `as seen by ${seenBy}, live`
   return `as seen by ${seenBy} ${agoText(ageMs)}`

@@ -1,17 +1,22 @@
-// The page Members: one sentence, the faults, three figures, and the members at a glance. Those that have left are folded.
+// The page Members: one sentence, the faults, three figures, voters and singletons, and the members at a glance.
+// Those that have left are folded.
 
 import { useComputed } from '@preact/signals'
+import { singletonsOf, votersOf } from '../../agent/activity/summary.ts'
+import { type Heard, silentText } from '../activity/heard.ts'
+import { Voters } from '../activity/voters.tsx'
 import { NextStep } from '../case/case-card.tsx'
 import { agoText, summarizeCase } from '../case/case-summary.ts'
-import { Findings, useActivity } from '../findings/findings.tsx'
+import { type ActivityJson, Findings, useActivity } from '../findings/findings.tsx'
 import { isCoverage, isFault } from '../findings/subjects.ts'
 import { counted } from '../plurals.ts'
 import type { MemberJson } from './api.ts'
 import { agreement, list, nowMs, own, present, readAtMs, seenBy, skewMs } from './cluster.ts'
 import { Crowd } from './crowd.tsx'
 import { caseLink } from './links.ts'
-import { livingFirst, MemberNames, STATUS } from './member-names.tsx'
+import { livingFirst, MemberNames, namesText, STATUS } from './member-names.tsx'
 import { calmText, type Known, troublesOf } from './summary.ts'
+import type { Latest } from './use-latest.ts'
 import { useWhy } from './use-why.ts'
 
 const TILES_MAX = 60
@@ -23,16 +28,29 @@ export function Now() {
   if (readAtMs.value === undefined) return null
   return (
     <section>
-      <News />
-      <Figures />
-      {present.value.length <= TILES_MAX ? <Tiles /> : <Crowd />}
+      <Reported />
+      {present.value.length > TILES_MAX && <Crowd />}
       <Left />
     </section>
   )
 }
 
-/** Shows problems and their ages. A component of its own, so that the clock redraws no squares. */
-function News() {
+/** All that follows the clock and the reports. A component of its own, so that these redraw no squares. */
+function Reported() {
+  const activity = useActivity(FINDINGS_MS)
+  const heard = activity.problem.value === '' ? activity.answer.value?.heard : undefined
+  return (
+    <>
+      <News {...activity} />
+      <Figures />
+      {heard !== undefined && <Roles heard={heard} />}
+      {present.value.length <= TILES_MAX && <Tiles heard={heard} />}
+    </>
+  )
+}
+
+/** Shows problems and their ages. */
+function News({ answer, problem }: Latest<ActivityJson>) {
   const known = useComputed<Known>(() => ({
     list: present.value,
     seenBy: seenBy.value,
@@ -40,7 +58,6 @@ function News() {
     nowMs: nowMs.value + skewMs.value,
   }))
   const troubles = troublesOf(known.value)
-  const { answer, problem } = useActivity(FINDINGS_MS)
   const findings = answer.value?.findings ?? []
   const faults = findings.filter(isFault)
   const coverage = findings.find(
@@ -145,8 +162,25 @@ function Figures() {
   )
 }
 
-function Tiles() {
+function Roles({ heard }: { readonly heard: Heard }) {
+  // The list of members is newer than the reports.
+  const statusOf = (member: string) => list.value.find(({ name }) => name === member)?.status
+  const singletons = singletonsOf(heard).flatMap(({ name, member }) => {
+    const status = statusOf(member)
+    if (status === undefined || status === 'left') return []
+    return `${name} on ${silentText(heard, member) ?? (status === 'alive' ? member : `${member} (${status})`)}`
+  })
+  return (
+    <>
+      <Voters survey={heard} />
+      {singletons.length > 0 && <p class="roles">Singletons: {namesText(singletons)}.</p>}
+    </>
+  )
+}
+
+function Tiles({ heard }: { readonly heard: Heard | undefined }) {
   const at = nowMs.value + skewMs.value
+  const voters = heard === undefined ? [] : votersOf(heard, seenBy.value)
   return (
     <ul class="tiles">
       {livingFirst(present.value).map((member) => (
@@ -154,7 +188,10 @@ function Tiles() {
           <a href={caseLink(member.name)} title={member.name}>
             {member.name}
           </a>
-          <span>{STATUS[member.status]}</span>
+          <span>
+            {STATUS[member.status]}
+            {voters.includes(member.name) && ', voter'}
+          </span>
           <span class="faint">
             {member.status === 'failed' ? agoText(at - Date.parse(member.since)) : pingText(member)}
           </span>

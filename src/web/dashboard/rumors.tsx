@@ -4,7 +4,7 @@ import type { Survey } from '../../agent/http/activity-shapes.ts'
 import { agoText } from '../case/case-summary.ts'
 import { browserNowMs } from '../clock.ts'
 import { type Coverage, coverage, get, sendTestRumor } from './api.ts'
-import { hasGap, mayWrite, nowMs, rumors, skewMs } from './cluster.ts'
+import { changes, hasGap, mayWrite, nowMs, present, rumors, skewMs } from './cluster.ts'
 import { rumorLink } from './links.ts'
 import { namesText } from './member-names.tsx'
 import { Spread, sentenceOf } from './spread-picture.tsx'
@@ -61,7 +61,7 @@ export function Rumors({ id }: { readonly id: string }) {
 }
 
 function Report({ id }: { readonly id: string }) {
-  const { answer, problem } = useLatest(id, askAbout, () => 0)
+  const { answer, problem } = useLatest(id, askAbout, beatOf)
   // An id is a Lamport time, a dash and the name.
   const name = id.slice(id.indexOf('-') + 1)
   if (answer.value === undefined)
@@ -96,8 +96,20 @@ function Report({ id }: { readonly id: string }) {
   )
 }
 
+interface Asked {
+  readonly report: Coverage
+  readonly later: readonly string[]
+}
+
+/** Asks every few seconds while a member may still answer or receive the event, and else when the living members change. */
+function beatOf(asked: Asked | undefined): number {
+  const { heard = [], missing = [], silent = [] } = asked?.report ?? {}
+  const isOpen = silent.length > 0 || (heard.length > 0 && missing.length > 0)
+  return isOpen ? changes.value : present.value.filter(({ status }) => status !== 'failed').length
+}
+
 /** Separates the members that lack an event from those whose process is younger than it. */
-async function askAbout(id: string): Promise<{ report: Coverage; later: readonly string[] }> {
+async function askAbout(id: string): Promise<Asked> {
   const report = await coverage(id)
   const [first] = report.heard
   if (first === undefined || report.missing.length === 0) return { report, later: [] }

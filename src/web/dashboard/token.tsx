@@ -1,12 +1,23 @@
 // All handling of the agent's token. A browser sends it once, from a link or a form, and gets a session. If reads need it,
 // the form replaces the page. If only a change needs it, a dialog asks, and the change goes on.
 
-import { useSignal } from '@preact/signals'
+import { signal, useSignal } from '@preact/signals'
 import type { ComponentChildren } from 'preact'
-import { ApiError, request } from './api.ts'
+import { ApiError, request, session } from './api.ts'
 import { ask, Cancel } from './question.tsx'
 
-const TITLE = 'This member needs its token.'
+/** This browser had access, and the agent now has another token. */
+const isOutdated = signal(false)
+/** The token of the link that opened this page was refused. */
+const isLinkRefused = signal(false)
+
+const titleOf = (): string =>
+  isOutdated.value ? 'This member has a new token.' : 'This member needs its token.'
+
+/** Finds out why the agent asks for its token. */
+export async function checkSession(): Promise<void> {
+  isOutdated.value = (await session().catch(() => undefined))?.isOutdated ?? isOutdated.value
+}
 
 export const needsToken = (error: unknown): boolean =>
   error instanceof ApiError && error.status === 401
@@ -23,25 +34,30 @@ export async function withToken<T>(change: () => Promise<T>): Promise<T> {
       <Cancel />
     </TokenForm>
   )
-  await ask(TITLE, form, 'it needs the token of this member')
+  await checkSession()
+  await ask(titleOf(), form, 'it needs the token of this member')
   return await change()
 }
 
-const signIn = (token: string): Promise<unknown> =>
-  request('POST', 'session', { headers: { Authorization: `Bearer ${token}` } })
+async function signIn(token: string): Promise<void> {
+  await request('POST', 'session', { headers: { Authorization: `Bearer ${token}` } })
+  isLinkRefused.value = false
+}
 
 /** Takes the token of a link out of the address, and sends it. If it is outdated, the form appears. */
 export async function followLink(): Promise<void> {
   const [, token] = /^#token=([\w-]+)$/.exec(location.hash) ?? []
   if (token === undefined) return
   history.replaceState(null, '', location.pathname)
-  await signIn(token).catch(() => undefined)
+  await signIn(token).catch((error: unknown) => {
+    isLinkRefused.value = needsToken(error)
+  })
 }
 
 export function Locked({ onOpen }: { readonly onOpen: () => void }) {
   return (
     <section>
-      <h1>{TITLE}</h1>
+      <h1>{titleOf()}</h1>
       <TokenForm action="Open" onOpen={onOpen} />
     </section>
   )
@@ -75,6 +91,15 @@ function TokenForm({ action, onOpen, children }: TokenFormProps) {
   }
   return (
     <>
+      {isOutdated.value && (
+        <p>
+          It has restarted, or another process answers at this address. The token that this browser
+          gave earlier no longer works.
+        </p>
+      )}
+      {isLinkRefused.value && (
+        <p>The link that you opened has another token, probably of an earlier start.</p>
+      )}
       <p>
         Open the link that <code>hearsay up</code> or the agent has printed, or the{' '}
         <code>link</code> that <code>serveAgent</code> returns. Each start has a new one.

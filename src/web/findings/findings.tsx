@@ -2,12 +2,18 @@
 
 import type { Survey } from '../../agent/http/activity-shapes.ts'
 import type { Finding } from '../../agent/http/shapes.ts'
+import { type Heard, withLastHeard } from '../activity/heard.ts'
 import { get } from '../dashboard/api.ts'
 import { nowMs } from '../dashboard/cluster.ts'
 import { useLatest } from '../dashboard/use-latest.ts'
+import { manualLink } from './manual-link.ts'
 import { linkOf } from './subjects.ts'
 
-export type ActivityJson = Survey & { readonly findings?: readonly Finding[] }
+export interface ActivityJson extends Survey {
+  readonly findings?: readonly Finding[]
+  /** The same with the last reports of silent members, for the rows that can mark them. */
+  readonly heard: Heard
+}
 
 const SIGNS = { error: '✕', warning: '▲', note: '●', ok: '✓' } as const
 const ORDER = Object.keys(SIGNS)
@@ -15,13 +21,18 @@ const ORDER = Object.keys(SIGNS)
 const CHECKS_MS = 30_000
 const askChecks = (path: string) => get<{ readonly findings: readonly Finding[] }>(path, CHECKS_MS)
 
+async function askActivity(path: string): Promise<ActivityJson> {
+  const survey = await get<Survey>(path)
+  return { ...survey, heard: withLastHeard(survey) }
+}
+
 /** The reports of all members, and the findings that follow from them. A hidden tab does not ask. */
 export function useActivity(everyMs: number) {
   const path = document.hidden ? undefined : 'v1/activity'
-  return useLatest<ActivityJson>(path, get, () => Math.floor(nowMs.value / everyMs))
+  return useLatest(path, askActivity, () => Math.floor(nowMs.value / everyMs))
 }
 
-/** Each finding links to the page with its details, unless that is the present one. */
+/** Each finding links to the page with its details, unless that is the present one, and to its page of the manual. */
 export function Findings({ list }: { readonly list: readonly Finding[] }) {
   if (list.length === 0) return null
   return (
@@ -37,7 +48,11 @@ export function Findings({ list }: { readonly list: readonly Finding[] }) {
             <div>
               {message} {severity !== 'ok' && href !== location.hash && <a href={href}>{title}</a>}
               {fix !== '' && <p class="faint">Next: {withCode(fix)}.</p>}
-              {page !== undefined && <p class="faint">Manual: {page}</p>}
+              {page !== undefined && (
+                <p class="faint">
+                  Manual: <a href={manualLink(page)}>{page}</a>
+                </p>
+              )}
             </div>
           </li>
         )

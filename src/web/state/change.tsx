@@ -37,8 +37,18 @@ export function Change({ map, item, present, onDone }: ChangeProps) {
     dropDraft(map, item)
     clear()
   }
+  const deleteButton = present !== undefined && (
+    <button type="button" class="danger" onClick={() => run('deleted', () => deleteKey(present))}>
+      Delete
+    </button>
+  )
   return (
     <>
+      {shown === undefined && present !== undefined && (
+        <p class="filters">
+          {deleteButton} <span class="part faint">Only text can be edited here.</span>
+        </p>
+      )}
       {shown !== undefined && (
         <details open={isOpen} onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
           <summary>Change or delete it</summary>
@@ -67,15 +77,7 @@ export function Change({ map, item, present, onDone }: ChangeProps) {
                 Discard
               </button>
             )}
-            {present !== undefined && (
-              <button
-                type="button"
-                class="danger"
-                onClick={() => run('deleted', () => deleteKey(present))}
-              >
-                Delete
-              </button>
-            )}
+            {deleteButton}
           </p>
         </details>
       )}

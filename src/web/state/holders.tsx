@@ -10,20 +10,25 @@ import { type ComparisonJson, pathOf } from './api.ts'
 export interface HoldersProps {
   /** The name, type and key of the value. */
   readonly query: Readonly<Record<string, string>>
+  /** Changes with each write, deletion and expiry. A comparison holds only for the version that it was asked about. */
+  readonly version: string
   /** Members that have not acknowledged the value; undefined unless the agent wrote it. */
   readonly behind: readonly string[] | undefined
 }
 
-export function Holders({ query, behind }: HoldersProps) {
-  const lines = useSignal<readonly string[]>([])
+export function Holders({ query, version, behind }: HoldersProps) {
+  const last = useSignal({ version, lines: [] as readonly string[] })
+  const lines = last.value.version === version ? last.value.lines : []
   const isAsking = useSignal(false)
   const ask = async (): Promise<void> => {
     isAsking.value = true
     try {
       const report = await get<ComparisonJson>(pathOf(['compare'], query))
-      lines.value = [...linesOf(report), `Asked at ${new Date(nowMs.value).toLocaleTimeString()}.`]
+      const time = new Date(nowMs.value).toLocaleTimeString()
+      last.value = { version, lines: [...linesOf(report), `Asked at ${time}.`] }
     } catch (error) {
-      lines.value = [`Not compared: ${error instanceof Error ? error.message : error}.`]
+      const reason = error instanceof Error ? error.message : error
+      last.value = { version, lines: [`Not compared: ${reason}.`] }
     }
     isAsking.value = false
   }
@@ -36,7 +41,7 @@ export function Holders({ query, behind }: HoldersProps) {
         </button>
       </p>
       <div role="status">
-        {lines.value.map((line) => (
+        {lines.map((line) => (
           <p key={line}>{line}</p>
         ))}
       </div>

@@ -1,12 +1,13 @@
 // The keys of a shared map, the elements of a set, or the own keys of all members, in parts.
 
-import { type Signal, useSignal } from '@preact/signals'
+import type { Signal } from '@preact/signals'
 import { sizeText } from '../../agent/size-text.ts'
 import { agoText } from '../case/case-summary.ts'
 import { nowMs, skewMs } from '../dashboard/cluster.ts'
 import { type ElementsJson, pathOf, type SharedKeyListJson, type StateKeyListJson } from './api.ts'
 import { stateLink } from './links.ts'
-import { PART, Pager } from './pager.tsx'
+import { Pager } from './pager.tsx'
+import { partOf } from './parts.ts'
 import { Prefix } from './prefix.tsx'
 import { useAnswer } from './use-answer.ts'
 
@@ -21,7 +22,7 @@ export function Keys({ type, name }: KeysProps) {
 }
 
 function MapKeys({ name }: { readonly name: string }) {
-  const { offset, prefix, query } = usePart()
+  const { offset, prefix, query } = partOf('map', name)
   const { answer, problem } = useAnswer<SharedKeyListJson>(pathOf(['maps', name], query))
   const { keys, more } = answer.value ?? { keys: [], more: 0 }
   return (
@@ -47,7 +48,7 @@ function MapKeys({ name }: { readonly name: string }) {
 }
 
 function OwnKeys() {
-  const { offset, prefix, query } = usePart()
+  const { offset, prefix, query } = partOf('own')
   const { answer, problem } = useAnswer<StateKeyListJson>(pathOf(['keys'], query))
   const { keys, more } = answer.value ?? { keys: [], more: 0 }
   return (
@@ -69,8 +70,8 @@ function OwnKeys() {
 }
 
 function Elements({ name }: { readonly name: string }) {
-  const offset = useSignal(0)
-  const part = { offset: offset.value, limit: PART }
+  const { offset, query } = partOf('set', name)
+  const part = { offset: query.offset, limit: query.limit }
   const { answer, problem } = useAnswer<ElementsJson>(pathOf(['sets', name], part))
   const { elements, more } = answer.value ?? { elements: [], more: 0 }
   return (
@@ -86,14 +87,6 @@ function Elements({ name }: { readonly name: string }) {
       <Rest answer={answer} offset={offset} shown={elements.length} more={more} />
     </>
   )
-}
-
-/** The part of a list that is shown, and the query that asks for it. */
-function usePart() {
-  const offset = useSignal(0)
-  const prefix = useSignal('')
-  const query = { prefix: prefix.value, offset: offset.value, limit: PART }
-  return { offset, prefix, query }
 }
 
 /** A value as text; other bytes by their number. */

@@ -1,19 +1,17 @@
 // The names of all shared values that have keys, and the way to members' own keys.
 
-import { useSignal } from '@preact/signals'
 import { isInternalMap } from '../../agent/internal-maps.ts'
 import { sizeText } from '../../agent/size-text.ts'
 import { pathOf, type SharedMapListJson } from './api.ts'
 import { stateLink } from './links.ts'
-import { PART, Pager } from './pager.tsx'
+import { Pager } from './pager.tsx'
+import { partOf } from './parts.ts'
 import { Prefix } from './prefix.tsx'
 import { numberText } from './summary.ts'
 import { useAnswer } from './use-answer.ts'
 
 export function Names() {
-  const offset = useSignal(0)
-  const prefix = useSignal('')
-  const query = { prefix: prefix.value, offset: offset.value, limit: PART }
+  const { offset, prefix, query } = partOf()
   const found = useAnswer<SharedMapListJson>(pathOf(['maps'], query)).answer.value
   if (found === undefined) return null
   const { more } = found

@@ -1,4 +1,4 @@
-// A field that shows only names with a prefix.
+// A field that narrows a list of names.
 
 import type { Signal } from '@preact/signals'
 

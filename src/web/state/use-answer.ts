@@ -10,8 +10,8 @@ export interface Answered<T> extends Latest<T> {
   readonly ask: () => void
 }
 
-/** Asks again whenever the cluster changes, and every few seconds. */
-export function useAnswer<T>(path: string): Answered<T> {
+/** Asks again whenever the cluster changes, and every few seconds. Without a path it does not ask. */
+export function useAnswer<T>(path: string | undefined): Answered<T> {
   const asked = useSignal(0)
   const latest = useLatest<T>(path, get, () => changes.value + asked.value)
   return {

@@ -37,6 +37,8 @@ export async function startScene(browser: Browser) {
   vi.unstubAllEnvs()
   const context = await browser.newContext({ viewport: { width: 1000, height: 700 } })
   onTestFinished(async () => {
+    // The page asks again and again, so a route of the test may still be at work.
+    for (const page of context.pages()) await page.unrouteAll({ behavior: 'ignoreErrors' })
     await context.close()
     await served.close()
     rmSync(folder, { recursive: true, force: true })
