@@ -22,13 +22,14 @@ function formed(newcomers: number, options = {}) {
 
 const WITHOUT_PROBES = { probeIntervalMs: 0 }
 
-test('a single join reaches each member in one packet, without gossip', () => {
+test('a single join costs each member one packet and one comparison, without gossip', () => {
   const { cluster, late, know, total } = formed(1, WITHOUT_PROBES)
   const [packets, copies] = [total('packets_sent_total'), total('membership_copies_sent_total')]
   cluster.seeds(late[0] as string, 'm1')
   expect(cluster.runUntil(() => know(late[0] as string), 100)).toBeDefined()
-  cluster.run(500)
   expect(total('packets_sent_total') - packets).toBeLessThan(1.1 * MEMBERS)
+  cluster.run(seconds(2))
+  expect(total('packets_sent_total') - packets).toBeLessThan(3.2 * MEMBERS)
   expect(total('membership_copies_sent_total')).toBe(copies)
 })
 
@@ -36,7 +37,7 @@ test('a join through five seeds costs hardly more than through one', () => {
   const { cluster, late, know, total } = formed(1, WITHOUT_PROBES)
   const packets = total('packets_sent_total')
   for (const seed of ['m1', 'm2', 'm3', 'm4', 'm5']) cluster.join(late[0] as string, seed)
-  cluster.run(600)
+  cluster.run(100)
   expect(know(late[0] as string)).toBe(true)
   expect(total('packets_sent_total') - packets).toBeLessThanOrEqual(MEMBERS + 10)
 })

@@ -9,14 +9,15 @@ import type { PushPull } from '../../wire/messages.ts'
 import { log, type Parts, tellServices } from '../port/parts.ts'
 import type { Member } from '../swim/member.ts'
 import { BURST_JOINS, CROWD_ROWS } from '../tables/join-flood.ts'
+import { COMPARE_QUIET_MS } from './table-comparison.ts'
 import { usesTableMessages } from './table-digests.ts'
 
 /** Up to this size, joins are gossiped, which loses fewer of them. */
 const GOSSIP_ROWS_MAX = 32
 /** After a batch, the root waits for a full packet. The wait grows with the cluster, since each packet goes to all. */
 const PAUSE_MS_PER_MEMBER = 2
-/** The time after a pause in which a further batch is expected. */
-const EXPECTED_MS = 1000
+/** A further batch is expected within twice the last gap between two, if that was shorter than this. */
+const GAP_MS_MAX = 1500
 
 /** The part of a row's `Origin` that decides how its join spreads. */
 export interface JoinOrigin {
@@ -43,12 +44,13 @@ export function spreadsWithoutGossip(parts: Parts, member: Member, origin: JoinO
       log(parts, 'info', 'join-flood', text)
     return false
   }
-  if (isFlood && members.size > CROWD_ROWS) tellServices(parts, { kind: 'join-flood' })
+  const isCrowded = isFlood && members.size > CROWD_ROWS
+  if (isCrowded) tellServices(parts, { kind: 'join-flood' })
   // A newcomer that introduces itself is ahead of the tree.
   if (quiet === true || from?.equals(member.address) === true) expectBatches(parts)
   // A table with many new members joins two clusters, and each of them has its own rows already.
   else if (isJoin === true && coming <= BURST_JOINS) holdJoins(parts, [member])
-  else if (isFlood) joinFlood.noteUntold()
+  else if (isCrowded || coming > BURST_JOINS) joinFlood.noteUntold()
   else return false
   return true
 }
@@ -68,8 +70,10 @@ export function leaveOwnJoinToSeed(parts: Parts, { nodes }: PushPull): void {
 /** Delays the comparison of tables until further batches have had time to arrive. */
 export function expectBatches(parts: Parts): void {
   const { awareness, joinFlood, now } = parts
-  const waitMs = EXPECTED_MS + pauseMs(parts) + 2 * awareness.recentLagMs(now)
-  joinFlood.treeUntilMs = Math.max(joinFlood.treeUntilMs, now + waitMs)
+  const gapMs = now - joinFlood.lastBatchMs
+  const waitMs = (gapMs < GAP_MS_MAX ? 2 * gapMs : 0) + pauseMs(parts) + awareness.recentLagMs(now)
+  joinFlood.lastBatchMs = now
+  joinFlood.treeUntilMs = Math.max(joinFlood.treeUntilMs, now + COMPARE_QUIET_MS + waitMs)
 }
 
 export function pauseMs({ members }: Parts): number {
