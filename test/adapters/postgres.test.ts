@@ -151,10 +151,11 @@ test.each([
   ['in one cluster', true],
   ['on both sides of a split', false],
 ])('members of the last release and of this one, %s, lose nothing', async (label, isJoined) => {
-  const old = start(label, 2, { dist: LAST })
+  // Claims pause in a cluster of two releases.
+  const claims = !isJoined
+  const old = start(label, 2, { claims, dist: LAST })
   await atWork(old)
-  // Upgraded members grant no claim while an old one lives.
-  const more = { claims: false, ...(isJoined && { join: `${loopback(238, 1)}:7946` }) }
+  const more = { claims, ...(isJoined && { join: `${loopback(238, 1)}:7946` }) }
   const upgraded = start(label, 2, more, 11)
   await atWork([...upgraded, ...old])
   await atWork([...upgraded, ...old])
