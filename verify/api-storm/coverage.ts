@@ -38,6 +38,7 @@ const CASES_MIN = {
   'deleted key stays deleted': 600,
   'finished job outlasts a full stop': 200,
   'leave stores the rest': 40,
+  'write outlasts lost commits': 100,
   'cold start ends': 40,
   'store stays small': 15,
   'copies are limited': 20,

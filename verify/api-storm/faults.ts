@@ -63,6 +63,8 @@ export class Faults {
       'store-down': (forMs) => world.database?.stop(cluster, forMs),
       'store-slow': (forMs, random) =>
         world.database?.slowDown(cluster, forMs, pick(random, SLOW_CALLS_MS)),
+      'store-loses': (forMs) => world.database?.loseCommits(cluster, forMs),
+      'store-emptied': () => world.database?.empty(cluster),
       'kill-all': (forMs) => void this.#stopAll(false, forMs),
       'leave-all': (forMs) => void this.#stopAll(true, forMs),
     }

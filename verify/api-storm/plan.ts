@@ -40,8 +40,9 @@ export type Deployment = 'roll' | 'surge' | 'start-beside-paused'
 /** Faults that only begin a plan: a partition into equal halves, one member without TCP, and a flood of joins. */
 type Opening = 'halves' | 'no-tcp' | 'flood'
 
-/** Faults for plans with a database: it is down or slow, or all members stop and return under new names. */
-export type StoreFault = 'store-down' | 'store-slow' | 'kill-all' | 'leave-all'
+/** Faults for plans with a database: it is down or slow, it loses its last commits or all, or all members stop and return under new names. */
+export type StoreFault =
+  'store-down' | 'store-slow' | 'store-loses' | 'store-emptied' | 'kill-all' | 'leave-all'
 
 export type FaultKind =
   | (typeof PROCESS_FAULTS | typeof OUTAGES | typeof DISCONNECTS)[number]

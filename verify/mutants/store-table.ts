@@ -49,6 +49,18 @@ const rows: readonly Row[] = [
     find: '[...this.#merged, ...(own ? [own] : [])]',
     replace: 'own ? [own] : []',
   },
+  {
+    name: 'lost-commits-pass',
+    defect: 'goes on with a log that has lost its last parts',
+    aim: 'restart',
+    faults: [
+      ['store-loses', 12_000, 3000],
+      ['kill-all', 20_000, 0],
+    ],
+    file: 'host/state/storage/store-calls.ts',
+    find: 'return isAdded ? end : undefined',
+    replace: 'return end',
+  },
 ]
 
 export const storeMutants: readonly Mutant[] = rows.map(

@@ -42,7 +42,7 @@ import { shards } from './shards.ts'
 import { singletons } from './singletons.ts'
 import { drawSlowMember, slowMember } from './slow-member.ts'
 import { starts } from './starts.ts'
-import { drawStorePlan, stored } from './stored.ts'
+import { drawLostCommits, drawStorePlan, stored } from './stored.ts'
 import { topics } from './topics.ts'
 import { transport } from './transport.ts'
 import { warnings } from './warnings.ts'
@@ -121,6 +121,7 @@ const GROUPS = {
   causality: [drawSmallPlan, ['causality']],
   stored: [drawStorePlan, ['stored']],
   quotas: [drawQuotaPlan, ['quotas']],
+  'lost-commits': [drawLostCommits, ['stored']],
   deployments: [drawDeployment, [...OF_DEPLOYMENTS, 'jobs', 'singletons', 'shards']],
   'slow-start': [drawSlowStart, ['starts']],
   'failed-start': [drawFailedStart, ['starts']],
@@ -139,6 +140,7 @@ export const NAMED_GROUPS: readonly Group[] = [
   'failed-start',
   'stored',
   'quotas',
+  'lost-commits',
 ]
 
 /** The length is prime to 10, since the last digit of a seed decides its network. */
@@ -165,6 +167,7 @@ export function groupsOf(seed: number): readonly Group[] {
       'stored',
       'quotas',
       history,
+      seed % 2 === 1 ? 'lost-commits' : undefined,
     ] as const
   ).filter((group) => group !== undefined)
 }

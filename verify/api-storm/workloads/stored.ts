@@ -5,6 +5,7 @@
 import type { Node } from 'hearsay'
 import { Random } from 'hearsay/core'
 import type { Period } from '../database.ts'
+import { excusedLossesMs, withLostCommits } from '../lost-commits.ts'
 import { drawPlan, type Fault, type FaultKind, type Plan, pick } from '../plan.ts'
 import { type Call, isReady, type MakeWorkload, NEVER, type Run, type World } from '../world.ts'
 
@@ -59,6 +60,9 @@ export function drawStorePlan(seed: number, workloads: readonly string[]): Plan 
     faults: [...faults, { ...last, forMs: 0, seed }],
   }
 }
+
+export const drawLostCommits: typeof drawStorePlan = (seed, workloads) =>
+  withLostCommits(drawStorePlan(seed, workloads))
 
 const values = ({ state }: Node) => state.map<string>('stored')
 
@@ -120,7 +124,12 @@ export const stored: MakeWorkload = (world, random) => {
     beforeLeave: act,
     check() {
       const troubles = troublesOf(world)
-      const restartOf = (call: Call<unknown> | undefined) => restartAfter(world, troubles, call)
+      const recovering = troubles.map((one) => ({ ...one, toMs: one.toMs + RECOVERED_MS }))
+      const lossesMs = excusedLossesMs(world, recovering)
+      const restartOf: RestartOf = (call, seenMs = NEVER) =>
+        lossesMs.some((ms) => call && call.atMs <= ms && ms <= seenMs)
+          ? NEVER
+          : restartAfter(world, troubles, call)
       for (const [run, found] of keysAtReady) checkStart(world, run, found, keys, restartOf)
       for (const run of world.active) {
         const start = { what: `the start of ${run.id}`, atMs: run.startMs }
@@ -133,7 +142,8 @@ export const stored: MakeWorkload = (world, random) => {
   }
 }
 
-type RestartOf = (call: Call<unknown> | undefined) => number
+/** `seenMs` is the time of the read. A later loss of commits excuses nothing. */
+type RestartOf = (call: Call<unknown> | undefined, seenMs?: number) => number
 
 function checkStart(
   world: World,
@@ -145,10 +155,12 @@ function checkStart(
   const at = `at the start of ${run.id}`
   for (const { name, write, deletion } of keys) {
     const has = found.has(name)
-    if (deletion !== undefined && restartOf(deletion) < run.startMs)
+    const isAtRisk = world.database?.lossesMs.some((ms) => write.atMs < ms && ms < run.startMs)
+    const check = isAtRisk ? 'write outlasts lost commits' : 'write outlasts a full stop'
+    if (deletion !== undefined && restartOf(deletion, run.readyMs) < run.startMs)
       world.checkThat('deleted key stays deleted', 'restart', deletion, !has, `is undone ${at}`)
-    else if (restartOf(write) < run.startMs && (deletion?.atMs ?? NEVER) > run.readyMs)
-      world.checkThat('write outlasts a full stop', 'restart', write, has, `is missing ${at}`)
+    else if (restartOf(write, run.readyMs) < run.startMs && (deletion?.atMs ?? NEVER) > run.readyMs)
+      world.checkThat(check, 'restart', write, has, `is missing ${at}`)
   }
 }
 
