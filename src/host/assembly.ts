@@ -237,7 +237,6 @@ function stateOf(
     lock: locks.lock,
     lockProblem: () => leases.council.problem,
     seesMajority: () => 2 * (peerNames().length + 1) > machine.clusterSize,
-    whenReady: (waiting) => (gate.isOpen ? undefined : gate.pass(0, waiting, async () => {})),
     reads: machine.state,
     request: messenger.request,
     onRequest: messenger.onRequest,

@@ -18,6 +18,7 @@ export type Act = (peer: string) => readonly Promise<unknown>[]
 const LARGE = 'x'.repeat(20_000)
 const CHANGE = { key: 'client', how: 'add', hits: 1, windowMs: 1000 }
 const RUN = { key: 'job', run: 'run', holder: 'gone', address: 'departed', ttlMs: 1000 }
+const MARK = { name: 'gone', channel: 1, generation: 1, version: 2 }
 const SEAT = { name: 'gone', process: '1.1', address: '10.0.9.9:7946', listedBy: 'a' }
 /** Its id is below that of each real term. */
 const TERM = { id: '0000000000 ', origin: '0000000000 ', seats: [SEAT] }
@@ -36,6 +37,7 @@ const RARE_REQUESTS = {
   'hearsay:holder': { name: 'lock', termId: '' },
   'hearsay:remove': 'gone',
   'hearsay:slots': ['rmap\0key'],
+  'hearsay:leads': [{ slotKey: 'rmap\0key', write: MARK, agoMs: 1, before: MARK }],
   'hearsay:readable': 'map\0{}',
   'hearsay:schedule-runs': [
     { job: 'other', plannedMs: 0, ttlMs: 1000, ageMs: 5, starts: 1, leaves: 1, runner: 'gone' },

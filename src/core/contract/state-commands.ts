@@ -41,6 +41,8 @@ export type StateCommand =
       /** May be empty. At most 256 bytes together with map and kind. */
       readonly key: string
       readonly op: SlotOp
+      /** Limits a deletion to the slots that are these writes. */
+      readonly only?: readonly WriteMark[] | undefined
       readonly acks?: Quorum | undefined
     }
   /** Compares state with other members until we hold all that they held. Outcome `synced`, also after a timeout. */

@@ -5,13 +5,14 @@
 // mark, a random one, and the writer, in turn. Invariant: a wait ends once: with the writes, at its limit, or when
 // this node has refused them. The limit also takes a number of rounds, so a block of this process does not use it up.
 
-import type { Command, CommandId, Outcome } from '../contract/io.ts'
+import type { Command, CommandId, Millis, Outcome } from '../contract/io.ts'
 import type { MarkScope } from '../contract/state-io.ts'
 import { DONE, done } from '../kernel/port/parts.ts'
 import type { Member } from '../kernel/swim/member.ts'
 import { hashOfKey, sixteenthBit } from '../state/feed-hash.ts'
 import { feedKeyOf } from '../state/feed-id.ts'
 import type { OwnFeed } from '../state/own-feed.ts'
+import { isPage } from '../state/room.ts'
 import type { MarkWait } from '../state/waits.ts'
 import type { WriteMark } from '../wire/write-marks.ts'
 import { compareWith } from './anti-entropy.ts'
@@ -70,6 +71,21 @@ export function flushWrites(
   if (scope === 'written') for (const own of unsent) own?.pace.hurry(parts.now)
   if (unsent.some((own) => own !== undefined && own.pace.dueMs <= parts.now)) spreadNews(parts)
   done(parts, id, DONE)
+}
+
+// ---- dating writes --------------------------------------------------------------------------
+
+export function arrivalOf({ state }: StateFacts<'held'>, key: string, mark: WriteMark) {
+  const entry = state.store.find(feedKeyOf(mark))?.replica.find(key)
+  return entry?.version === mark.version ? entry.arrivedMs : undefined
+}
+
+/** Packets overtake each other, so the lowest version need not be the first. No mark counts presence. */
+export function arrivalBehind({ state }: StateFacts<'held'>, mark: WriteMark): Millis {
+  const entries = state.store.find(feedKeyOf(mark))?.replica.above(mark.version) ?? []
+  let firstMs = Number.POSITIVE_INFINITY
+  for (const { arrivedMs, key } of entries) if (!isPage(key)) firstMs = Math.min(firstMs, arrivedMs)
+  return firstMs
 }
 
 // ---- waiting for writes ---------------------------------------------------------------------

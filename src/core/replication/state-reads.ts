@@ -18,7 +18,7 @@ import { agreementViewOf } from './agreeing.ts'
 import { rejectedBy } from './clock-ahead.ts'
 import { slotViews } from './explaining.ts'
 import { laggardsOf } from './lag.ts'
-import { heldMarks, holdsMark, marksCount, ownMarks } from './marks.ts'
+import { arrivalBehind, arrivalOf, heldMarks, holdsMark, marksCount, ownMarks } from './marks.ts'
 import { expiryClockMs, type StateFacts } from './state-parts.ts'
 import { copiesOf } from './stored-copies.ts'
 import { tombstonesOf } from './tombstone-gc.ts'
@@ -55,6 +55,8 @@ export function readsOf(parts: StateFacts<Uses>): StateReads {
     marksCount: (scope) => marksCount(parts, scope),
     heldMarks: (name) => heldMarks(parts, name),
     holds: (mark) => holdsMark(parts, mark),
+    arrivalOf: (key, mark) => arrivalOf(parts, key, mark),
+    arrivalBehind: (mark) => arrivalBehind(parts, mark),
     hasLastingValue() {
       for (const row of slots.rows) if (isVisible(parts, row) && !isLeased(row)) return true
       return false

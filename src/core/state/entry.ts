@@ -12,6 +12,8 @@ export interface Entry {
   value: Uint8Array
   /** Machine time; Infinity if it never expires. */
   readonly expiresMs: number
+  /** The machine time at which this node wrote or received it. */
+  readonly arrivedMs: number
   /** Bytes of key and value. */
   sizeBytes: number
   /** False once the key is overwritten or forgotten. */

@@ -178,7 +178,16 @@ export class Replica {
     const expiresMs = ttlMs === undefined ? Number.POSITIVE_INFINITY : nowMs + ttlMs
     const { kind, value } = entry
     const sizeBytes = sizeOf(entry)
-    const put = { key, version, kind, value, expiresMs, sizeBytes, isCurrent: true }
+    const put = {
+      key,
+      version,
+      kind,
+      value,
+      expiresMs,
+      arrivedMs: nowMs,
+      sizeBytes,
+      isCurrent: true,
+    }
     if (this.#entryByKey === NO_ENTRIES) {
       this.#entryByKey = new Map()
       this.#order = new VersionOrder()

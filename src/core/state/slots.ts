@@ -316,7 +316,7 @@ function joinOf({ rules, bytesByFeed }: Row): Uint8Array | undefined {
 }
 
 /** Joins halves. One slot after the other would copy a growing join for each of many writers. */
-function joinAll(lattice: Lattice, slots: readonly Uint8Array[]): Uint8Array | undefined {
+export function joinAll(lattice: Lattice, slots: readonly Uint8Array[]): Uint8Array | undefined {
   if (slots.length <= 1) return slots[0]
   const half = Math.ceil(slots.length / 2)
   const one = joinAll(lattice, slots.slice(0, half))

@@ -1,53 +1,30 @@
-// Carries out the writes that depend on earlier ones: updates and deletes. Other writes only keep their order with them.
+// Carries out the writes that depend on earlier ones: updates, and deletes (deletes.ts). Other writes only keep their order with them.
 //
 // An update takes a lock on its key, fetches the newest slots, and holds the lock until its write has resolved. The
 // updates of this process that wait for one key share that turn, and its later writes to the key wait behind them.
-//
-// A delete is written at once, so that this process reads it. It cannot cancel an add that it has not seen, nor outrank a
-// later clock. So it also fetches the newest slots, and is written again if one of those has survived. Invariant: it is
-// not repeated after this process has written the key again.
 
-import {
-  type Config,
-  type SlotPlace,
-  type StateReads,
-  slotKey,
-  type WriteMark,
-} from '../../core/index.ts'
-import type { NodeOnce } from '../api/once-api.ts'
+import { type SlotPlace, slotKey } from '../../core/index.ts'
 import type { WriteOptions, Written } from '../api/shared-kinds-api.ts'
-import type { Waiting } from '../api/waiting-api.ts'
-import { livingWaitMs, unconfirmed } from '../base/async/effect-calls.ts'
+import { livingWaitMs } from '../base/async/effect-calls.ts'
 import type { BindContext } from '../base/async/listeners.ts'
 import { OpenListeners } from '../base/async/open-listeners.ts'
-import { isTimeout, type Settle, wait } from '../base/async/waiting.ts'
+import { type Settle, wait } from '../base/async/waiting.ts'
 import { CallTable } from '../base/call-table.ts'
 import { namedError } from '../base/named-error.ts'
-import { show } from '../base/texts.ts'
-import { messageOf } from '../base/thrown.ts'
 import type { NodeLimits } from '../network/links/limits.ts'
+import { Deletes, type DeletesParts } from './deletes.ts'
 import { NewestSlots, type NewestSlotsParts } from './newest-slots.ts'
-import { NOTHING_DONE, type SharedWrite } from './shared-space.ts'
+import { NOTHING_DONE, placeOf, type SharedWrite, titleOf } from './shared-space.ts'
 import type { StateAsker } from './state-commands.ts'
 
-/** A `clear` catches up with half of the others, but at most so many. It counts them again after this time. */
-const PEERS_MAX = 8
-const RECOUNT_MS = 1000
-const MAJORITY_LOCK = 'hearsay:majority'
-
 export interface KeyedWritesParts
-  extends NewestSlotsParts,
-    Pick<StateAsker, 'sync' | 'urgently' | 'write'> {
+  extends DeletesParts,
+    NewestSlotsParts,
+    Pick<StateAsker, 'urgently'> {
   readonly bindContext?: BindContext | undefined
-  readonly config: Config
   readonly limits: NodeLimits
-  readonly lock: NodeOnce['lock']
   /** Why no lock can be granted now, with the next step. */
   readonly lockProblem: () => string | undefined
-  /** Whether the living members are more than half of the cluster. */
-  readonly seesMajority: () => boolean
-  /** Resolves when this node has the shared values; undefined if it has them. */
-  readonly whenReady: (waiting: Waiting) => Promise<unknown> | undefined
 }
 
 /** Reads the key, and returns its next write, if any. */
@@ -65,13 +42,13 @@ export class KeyedWrites {
   readonly #parts: KeyedWritesParts
   readonly #calls: CallTable
   readonly #turnsBySlot = new Map<string, Set<Turn>>()
-  /** The open deletes of each key since its last other write. */
-  readonly #deletesBySlot = new Map<string, Set<SharedWrite>>()
+  readonly #deletes: Deletes
 
   constructor(parts: KeyedWritesParts) {
     this.#parts = parts
     this.#calls = new CallTable(parts.limits, 'write with acks')
     this.newest = new NewestSlots(parts)
+    this.#deletes = new Deletes(parts, this.newest)
   }
 
   readonly write = (write: SharedWrite): Promise<Written> => {
@@ -92,16 +69,13 @@ export class KeyedWrites {
     })
   }
 
-  #writeNow(write: SharedWrite): Promise<Written> {
-    const { op, options } = write
-    const isDelete = op.kind === 'delete' || op.kind === 'remove'
-    if (isDelete && options.acks !== 1) return this.#asWork(() => this.#delete(write))
-    if (this.#deletesBySlot.size > 0 && !isDelete)
-      this.#deletesBySlot.delete(slotKey(placeOf(write)))
-    return this.#put(write)
-  }
+  readonly clear = (map: string, options: WriteOptions): Promise<Written> =>
+    this.#calls.run(() => this.#asWork(() => this.#deletes.clear(map, options)))
 
-  #put({ map, key, op, options }: SharedWrite): Promise<Written> {
+  #writeNow(write: SharedWrite): Promise<Written> {
+    const { map, key, op, options } = write
+    const isDelete = op.kind === 'delete' || op.kind === 'remove'
+    if (isDelete && options.acks !== 1) return this.#asWork(() => this.#deletes.delete(write))
     return this.#parts.write({ kind: 'state-put', map, key, op }, options)
   }
 
@@ -151,7 +125,7 @@ export class KeyedWrites {
 
   /** Ends at least the first turn, and never rejects. */
   async #takeLocked(place: SlotPlace, turns: Set<Turn>): Promise<void> {
-    const { config, lock, whenReady } = this.#parts
+    const { config, gate, lock } = this.#parts
     let taken = [...turns]
     const section = async ({ signal }: { readonly signal: AbortSignal }) => {
       taken = [...turns]
@@ -166,89 +140,11 @@ export class KeyedWrites {
       await this.#parts.urgently(Promise.allSettled(writes))
     }
     const ended: Promise<void> = (async () => {
-      await whenReady({})
+      await gate.pass(0, {}, async () => {})
       await lock(`hearsay:update ${place.map} ${place.key}`, section)
     })()
     await ended.catch((error) => {
       for (const turn of taken) if (turn.needsLock) turn.settle.reject(error)
     })
   }
-
-  // ---- deletes ----------------------------------------------------------------------------
-
-  async #delete(write: SharedWrite): Promise<Written> {
-    const place = placeOf(write)
-    const slot = slotKey(place)
-    const open = (this.#deletesBySlot.get(slot) ?? new Set<SharedWrite>()).add(write)
-    this.#deletesBySlot.set(slot, open)
-    try {
-      const earlier = this.#earlierWrites(place, write.options)
-      // A refusal that is thrown at once would leave a later rejection of the fetch unhandled.
-      const put = async () => await this.#put(write)
-      const [written, marks] = await Promise.all([put(), earlier])
-      const isLast = this.#deletesBySlot.get(slot) === open
-      return isLast && hasSurvivor(this.#parts.reads, place, marks)
-        ? await this.#put(write)
-        : written
-    } finally {
-      open.delete(write)
-      if (open.size === 0 && this.#deletesBySlot.get(slot) === open)
-        this.#deletesBySlot.delete(slot)
-    }
-  }
-
-  /** A resolved write is at two members. So among up to four, it is here afterwards. */
-  readonly catchUpForClear = (map: string, options: WriteOptions): Promise<void> =>
-    this.#calls.run(async () => {
-      const { clock, config, peerNames, sync, whenReady } = this.#parts
-      const { timeoutMs = livingWaitMs(config) } = options
-      const endMs = clock.now() + timeoutMs
-      for (;;) {
-        try {
-          await whenReady({ timeoutMs })
-          const peers = Math.min(PEERS_MAX, Math.ceil(peerNames().length / 2))
-          const leftMs = Math.max(0, Math.ceil(endMs - clock.now()))
-          if (peers > 0) await sync({ peers, timeoutMs: Math.min(RECOUNT_MS, leftMs) })
-          return
-        } catch (error) {
-          if (!isTimeout(error)) throw namedError(error, 'clear', show(map))
-          const text = `clear ${show(map)}: elements that this node has missed may stay; repeat it later (${messageOf(error)})`
-          if (clock.now() >= endMs) throw unconfirmed(text)
-        }
-      }
-    })
-
-  async #earlierWrites(place: SlotPlace, options: WriteOptions): Promise<readonly WriteMark[]> {
-    const { config, lock, seesMajority, whenReady } = this.#parts
-    const { timeoutMs = livingWaitMs(config) } = options
-    try {
-      const ready = whenReady({ timeoutMs })
-      if (ready !== undefined) await ready
-      // A stamp outranks the writes behind a partition, but a removal must see them. Only the council can tell
-      // members that have ended from those that are cut off.
-      if (place.lattice !== 'register' && !seesMajority())
-        await lock(MAJORITY_LOCK, () => {}, { timeoutMs })
-      return await this.newest.fetch(place, timeoutMs)
-    } catch (error) {
-      if (!isTimeout(error)) throw namedError(error, 'delete', titleOf(place))
-      const text = `delete ${titleOf(place)}: it is written and spreads, but may lose against an earlier write that this node has missed; repeat it later (${messageOf(error)})`
-      throw unconfirmed(text)
-    }
-  }
 }
-
-/** Whether a write up to these marks still counts. Later ones may be a reaction to the delete. */
-function hasSurvivor(reads: StateReads, place: SlotPlace, marks: readonly WriteMark[]): boolean {
-  if (reads.slot(place.lattice, place.map, place.key) === undefined) return false
-  return reads
-    .slots(place)
-    .filter(({ value, coveredBy }) => value !== undefined && coveredBy.length === 0)
-    .some(({ node, generation, version }) =>
-      marks.some(
-        (one) => one.name === node && one.generation === generation && one.version >= version,
-      ),
-    )
-}
-
-const placeOf = ({ map, key, op }: SharedWrite): SlotPlace => ({ lattice: op.lattice, map, key })
-const titleOf = ({ map, key }: SlotPlace) => `${show(key)} in ${show(map)}`

@@ -17,8 +17,8 @@ import type { Links } from '../network/links/links.ts'
 
 const REQUEST = 'hearsay:slots'
 const ASKED_MAX = 16
-const KEYS_MAX = 500
-const KEY_LENGTH_MAX = 2048
+export const KEYS_MAX = 500
+export const KEY_LENGTH_MAX = 2048
 const MARKS_MAX = 20_000
 
 export interface NewestSlotsParts extends Pick<NodeMessages, 'request' | 'onRequest'> {
@@ -34,11 +34,11 @@ export interface NewestSlotsParts extends Pick<NodeMessages, 'request' | 'onRequ
 interface Batch {
   readonly places: SlotPlace[]
   readonly timeoutMs: Millis
-  readonly marks: Promise<readonly WriteMark[]>
+  readonly answers: Promise<readonly Answer[]>
 }
 
 /** The marks of one member. */
-type Answer = { readonly from: string; readonly marks: readonly WriteMark[] }
+export type Answer = { readonly from: string; readonly marks: readonly WriteMark[] }
 
 export class NewestSlots {
   readonly #parts: NewestSlotsParts
@@ -55,17 +55,17 @@ export class NewestSlots {
   }
 
   /** Resolves, when they are here, with the marks of the writes that the members had at the time of the question. */
-  fetch(place: SlotPlace, timeoutMs: Millis): Promise<readonly WriteMark[]> {
+  fetch(place: SlotPlace, timeoutMs: Millis): Promise<readonly Answer[]> {
     if (this.#batch?.timeoutMs !== timeoutMs || this.#batch.places.length === KEYS_MAX) {
       const places: SlotPlace[] = []
-      const marks = Promise.resolve().then(() => {
+      const answers = Promise.resolve().then(() => {
         if (this.#batch?.places === places) this.#batch = undefined
         return this.#fetchAll(places, timeoutMs)
       })
-      this.#batch = { places, timeoutMs, marks }
+      this.#batch = { places, timeoutMs, answers }
     }
     this.#batch.places.push(place)
-    return this.#batch.marks
+    return this.#batch.answers
   }
 
   /** A member that has failed or left counts no more. */
@@ -85,7 +85,7 @@ export class NewestSlots {
     return [...markByFeed.values()]
   }
 
-  async #fetchAll(places: readonly SlotPlace[], timeoutMs: Millis): Promise<readonly WriteMark[]> {
+  async #fetchAll(places: readonly SlotPlace[], timeoutMs: Millis): Promise<readonly Answer[]> {
     const { clock, reads, writes } = this.#parts
     const rest = remaining(clock, { timeoutMs })
     const answers = await this.#askMembers(places, rest)
@@ -98,7 +98,7 @@ export class NewestSlots {
       marks.filter((mark) => !reads.holds(mark)).map((mark) => fetch(mark, from)),
     )
     if (lacking.length > 0) await Promise.all(lacking)
-    return answers.flatMap(({ marks }) => marks)
+    return answers
   }
 
   #askMembers(places: readonly SlotPlace[], rest: () => Waiting): Promise<readonly Answer[]> {

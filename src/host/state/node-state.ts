@@ -38,7 +38,7 @@ export interface NodeStateParts
   readonly clock: Clock
   readonly effects: EffectCalls
   readonly selfName: string
-  readonly gate: Pick<JoinGate, 'checkRead'>
+  readonly gate: Pick<JoinGate, 'checkRead' | 'isOpen' | 'pass'>
   readonly logger: Logger
   readonly reads: StateReads
   readonly memberView: (name: string) => MemberView | undefined

@@ -17,6 +17,7 @@ import type {
 } from '../api/shared-kinds-api.ts'
 import { checkWatchOptions, checkWriteOptions, readFlag } from '../base/arguments.ts'
 import { checkNames } from '../base/option-names.ts'
+import { show } from '../base/texts.ts'
 import type { Watchers } from './watchers.ts'
 
 /** A map of one kind. */
@@ -41,6 +42,15 @@ export interface SharedWrite {
   readonly options: WriteOptions
 }
 
+export const placeOf = ({ map, key, op }: SharedWrite): SlotPlace => ({
+  lattice: op.lattice,
+  map,
+  key,
+})
+
+/** The name of a key in errors. */
+export const titleOf = ({ map, key }: SlotPlace) => `${show(key)} in ${show(map)}`
+
 export interface SharedParts {
   readonly reads: Pick<StateReads, 'slot' | 'valueView' | 'map' | 'keys' | 'size'>
   /** Throws while this node lacks the values. A watch needs no such check, since it gets them as changes. */
@@ -52,10 +62,8 @@ export interface SharedParts {
   readonly lastRead: { change?: KeyChange; item?: SharedItem | undefined }
   /** Gives a write to the core; rejects if it fails. */
   readonly write: (write: SharedWrite) => Promise<Written>
-  /** Resolves when this node has the writes that other members have confirmed. */
-  readonly catchUpForClear: (map: string, options: WriteOptions) => Promise<unknown>
-  /** The open calls of `clear`, each with the elements that this process has added since. */
-  readonly clearings: Set<{ readonly map: string; readonly spared: Set<string> }>
+  /** Removes all elements of a set. */
+  readonly clear: (map: string, options: WriteOptions) => Promise<Written>
   /** Makes the write that `edit` returns, while no other member updates the key. */
   readonly update: (
     place: SlotPlace,
@@ -136,11 +144,6 @@ export class SharedSpace<K extends SlotValue['kind']> {
   heldKeys(prefix: string): readonly string[] {
     this.#parts.checkReady(this.name)
     return this.#keys(prefix)
-  }
-
-  /** The same, also before this node is ready. */
-  keysSoFar(): readonly string[] {
-    return this.#keys('')
   }
 
   #keys(prefix: string): readonly string[] {

@@ -6,8 +6,6 @@ import type {
   SharedExtreme,
   SharedFlag,
   SharedSet,
-  WriteOptions,
-  Written,
 } from '../api/shared-kinds-api.ts'
 import {
   checkKey,
@@ -17,12 +15,10 @@ import {
   checkWriteOptions,
 } from '../base/arguments.ts'
 import { checkNames } from '../base/option-names.ts'
-import { NOTHING_DONE, type SharedParts, SharedSpace, type View } from './shared-space.ts'
+import { type SharedParts, SharedSpace, type View } from './shared-space.ts'
 
 /** The key of a value that is alone in its map. */
 const ALONE = ''
-
-const REMOVED_AT_ONCE = 1000
 
 const always = <T>(value: T) => ({ kind: 'set', value }) as const
 
@@ -88,20 +84,8 @@ export function sharedSet(parts: SharedParts, map: string): SharedSet {
     async (element: string, options = {}) => {
       if (kind === 'add') checkKey(element, 'element')
       else checkUnicode('element', element)
-      if (kind === 'add')
-        for (const one of parts.clearings) if (one.map === map) one.spared.add(element)
       return await space.put(element, { lattice: 'element', kind }, options)
     }
-  const removeAllBut = async (spared: ReadonlySet<string>, options: WriteOptions) => {
-    const elements = space.keysSoFar()
-    let written: Written | undefined
-    for (let at = 0; at < elements.length; at += REMOVED_AT_ONCE) {
-      const next = elements.slice(at, at + REMOVED_AT_ONCE).filter((one) => !spared.has(one))
-      written =
-        (await Promise.all(next.map((one) => change('remove')(one, options)))).at(-1) ?? written
-    }
-    return written
-  }
   const view: View<'element', ElementChange> = {
     set: (element) => ({ kind: 'add', element }),
     gone: (element) => ({ kind: 'remove', element }),
@@ -113,15 +97,7 @@ export function sharedSet(parts: SharedParts, map: string): SharedSet {
     async clear(options = {}) {
       checkWriteOptions(options)
       checkNames('write', options)
-      const clearing = { map, spared: new Set<string>() }
-      parts.clearings.add(clearing)
-      try {
-        const first = await removeAllBut(clearing.spared, options)
-        if (options.acks !== 1) await parts.catchUpForClear(map, options)
-        return (await removeAllBut(clearing.spared, options)) ?? first ?? NOTHING_DONE
-      } finally {
-        parts.clearings.delete(clearing)
-      }
+      return await parts.clear(map, options)
     },
     has(element) {
       checkText('element', element)

@@ -37,7 +37,7 @@ export interface SharedStateParts
   extends Pick<StateAsker, 'tell'>,
     KeyedWritesParts,
     WatchersParts {
-  readonly gate: Pick<JoinGate, 'checkRead'>
+  readonly gate: Pick<JoinGate, 'checkRead' | 'isOpen' | 'pass'>
   readonly logger: Logger
   readonly unixMs: () => Millis
   readonly effects: EffectCalls
@@ -67,15 +67,14 @@ export class SharedState implements SharedValues {
     this.watchers = new Watchers(parts)
     const { gate, reads } = parts
     this.keyed = new KeyedWrites(parts)
-    const { catchUpForClear, update, write } = this.keyed
+    const { clear, update, write } = this.keyed
     const checkRead = (name: string) => {
       gate.checkRead(name)
       if (reads.lacksRoom?.() && name !== PRESENCE_MAP)
         throw new HearsayError('HEARSAY_NO_ROOM', `${name}: ${LACKS_ROOM}`)
     }
     this.#shared = {
-      catchUpForClear,
-      clearings: new Set(),
+      clear,
       checkRead,
       checkReady: gate.checkRead,
       reads,

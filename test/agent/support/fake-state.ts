@@ -87,7 +87,7 @@ export class FakeState {
       mayVouch: () => true,
       caughtUpMs: () => 0,
       isBlocked: async () => false,
-      gate: { checkRead: () => {} },
+      gate: { checkRead: () => {}, isOpen: true, pass: (_, waiting, call) => call(waiting) },
       catchUp: async () => true,
       selfName,
       reads,
@@ -108,7 +108,6 @@ export class FakeState {
       lock: () => Promise.reject(new Error('a fake state has no locks')),
       lockProblem: () => undefined,
       seesMajority: () => true,
-      whenReady: () => undefined,
       request: () => Promise.reject(new Error('a fake state has no other members')),
       onRequest: () => () => {},
       sync: async ({ peers = 'majority' } = {}) => {

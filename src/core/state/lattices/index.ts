@@ -9,7 +9,7 @@ import { encodeNumber, max, min } from './extremes.ts'
 import { flag, RAISED } from './flag.ts'
 import type { Applied, Lattice, LatticeKind, SlotContext, SlotOp } from './lattice.ts'
 import { applyToMulti, multi, overwrittenIn, stateOf } from './multi.ts'
-import { applyToRegister, register } from './register.ts'
+import { applyToRegister, deletionOfWrite, register } from './register.ts'
 import { tableOf } from './tables.ts'
 
 export type { CustomRules } from './custom.ts'
@@ -51,7 +51,8 @@ export function applyOp(lattice: Lattice, op: SlotOp, context: SlotContext): App
   const { own } = context
   const sizeBytes = 'value' in op && typeof op.value !== 'number' ? op.value.length : 0
   if (sizeBytes > VALUE_BYTES_MAX) return tooLarge(sizeBytes)
-  const bytes = newSlot(lattice, op, context)
+  const made = newSlot(lattice, op, context)
+  const bytes = context.isPartial && made && own ? lattice.merge(own, made) : made
   if (bytes === undefined || (own !== undefined && equalBytes(bytes, own))) return { kind: 'same' }
   if (bytes.length > SLOT_BYTES_MAX) {
     // Custom values grow by the application's merge, other slots by the number of their writers.
@@ -82,7 +83,7 @@ function tooLarge(sizeBytes: number): Applied {
 function newSlot(lattice: Lattice, op: SlotOp, context: SlotContext): Uint8Array | undefined {
   switch (op.lattice) {
     case 'register':
-      return applyToRegister(op, context)
+      return context.isPartial ? deletionOfWrite(context) : applyToRegister(op, context)
     case 'counter':
       return applyToCounter(op, context)
     case 'element':

@@ -103,6 +103,8 @@ export type SlotOp =
 export interface SlotContext {
   /** The join of all slots of the key, including this node's; undefined if there are none. */
   readonly joined: Uint8Array | undefined
+  /** For a deletion: `joined` has only the slots that it is to remove. Others, and a value in `own`, must stay. */
+  readonly isPartial?: boolean | undefined
   /** This node's slot. */
   readonly own: Uint8Array | undefined
   readonly actor: Actor

@@ -209,3 +209,19 @@ export function applyToRegister(
   const { endsMs, lease = false, value } = op
   return encode({ kind: 'set', stamp, writer, endsMs, lease, value })
 }
+
+/**
+ * Deletes the write in `joined` alone. The deletion has the stamp of that write, so each later one outranks it. A value that this node has written
+ * since its delete would go with it, and gets a new stamp instead.
+ */
+export function deletionOfWrite({
+  actor,
+  joined,
+  own,
+  stamp,
+}: SlotContext): Uint8Array | undefined {
+  const write = joined && decode(joined)
+  if (write === undefined) return undefined
+  const isOwnSet = own !== undefined && !register.isTombstone(own, 0)
+  return isOwnSet ? restamped(own, stamp, actor) : encodeDeletion(write)
+}
