@@ -34,8 +34,8 @@ const rows: readonly Row[] = [
     aim: 'restart',
     faults: [['kill-all', 20_000, 0]],
     file: 'host/state/state-commands.ts',
-    find: '!mayWait || this.#isHot(command)',
-    replace: 'true',
+    find: 'if (!mayWait) return written',
+    replace: 'return written',
   },
   {
     name: 'merged-logs-stay',

@@ -1,12 +1,10 @@
 // The commands about state for the core: writes, which wait for other members and for the disk,
 // and catching up with other members before a read.
 
-import { BoundedMap } from '../../core/base/bounded-map.ts'
 import {
   type Command,
   type Config,
   HearsayError,
-  type Millis,
   type Outcome,
   type Quorum,
 } from '../../core/index.ts'
@@ -60,10 +58,6 @@ export interface StateCommandsParts {
 const WAIT_MS = 5000
 /** The core names so many members that lack a write. */
 const NAMED_MAX = 5
-/** A counter is hot once its additions have come at shorter intervals than this, and are a second ahead. */
-const ADD_MS = 100
-const HOT_MS = 1000
-const COUNTERS_MAX = 10_000
 /** Each deployment rejects some writes with these. */
 const ENDS: readonly unknown[] = ['HEARSAY_LEFT', 'HEARSAY_CLOSED']
 const REMOVE_HINT =
@@ -73,7 +67,6 @@ export class StateCommands implements StateAsker {
   readonly #parts: StateCommandsParts
   readonly #plainWrites: CallTable
   readonly #awaitedWrites: CallTable
-  readonly #busyUntilByCounter = new BoundedMap<string, Millis>(COUNTERS_MAX)
   /** A write has gone to the core since that last learned of a caller that waits. */
   #isUnsent = false
   /** The same for a write that waits for the next group of the store. */
@@ -150,20 +143,10 @@ export class StateCommands implements StateAsker {
     if (settled !== undefined) return settled.then(() => written).finally(() => calls.leave())
     calls.leave()
     const mayWait = storage.confirmed !== undefined && isKept && calls === this.#awaitedWrites
-    if (!mayWait || this.#isHot(command)) return written
+    if (!mayWait) return written
     const isUrgent = effects.isAwaited || this.#urgentCount > 0
     this.#isUnstored = !isUrgent
     return storage.confirmed?.(isUrgent)?.then(() => written) ?? written
-  }
-
-  /** Notes an addition. Those to a hot counter would keep a database busy, so they do not wait for it. */
-  #isHot(write: StateWrite): boolean {
-    if (write.kind !== 'state-put' || write.op.lattice !== 'counter' || write.op.kind !== 'add')
-      return false
-    const nowMs = this.#parts.clock.now()
-    const aheadMs = Math.max(0, (this.#busyUntilByCounter.get(write.map) ?? 0) - nowMs)
-    this.#busyUntilByCounter.setNewest(write.map, nowMs + Math.min(aheadMs + ADD_MS, 2 * HOT_MS))
-    return aheadMs >= HOT_MS
   }
 
   #fail(calls: CallTable, command: StateWrite, error: unknown): never {

@@ -189,12 +189,17 @@ describe('the database', () => {
   }
 
   describe.each([3, 10])('of %i busy members', (nodes) => {
-    test('gets at most five statements a second for a hot counter', async () => {
-      const add = async (node: Node) =>
-        await node.state
+    test('gets the awaited adds of a hot counter together, one statement at a time', async () => {
+      const add = (node: Node) =>
+        node.state
           .counter('views')
           .add()
           .catch(() => {})
+      expect(await callsAmong(nodes, add, 200)).toBeLessThanOrEqual(25)
+    })
+
+    test('gets at most five statements a second for adds that no caller awaits', async () => {
+      const add = (node: Node) => void node.state.counter('views').add()
       expect(await callsAmong(nodes, add)).toBeLessThanOrEqual(25)
     })
 
