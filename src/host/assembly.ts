@@ -13,6 +13,7 @@ import { isLoopbackHost } from '../core/base/address.ts'
 import type { Config, Millis } from '../core/index.ts'
 import { Commands } from './base/async/commands.ts'
 import { EffectCalls } from './base/async/effect-calls.ts'
+import { Sections } from './base/async/sections.ts'
 import { Emitter } from './base/emitter.ts'
 import type { Part } from './base/part.ts'
 import { Coordination } from './coordination/coordination.ts'
@@ -81,7 +82,7 @@ function addBase(given: NodeParts) {
   const unixMs = () => clock.now() + driver.wallOffsetMs
   const hub = new Hub({ clock, logger, faults, limits, unixMs, memberLog, isLogged, bindContext })
   const effects = new EffectCalls({ clock, logger, faults })
-  const services = { clock, logger, faults, limits, failed, effects }
+  const services = { clock, logger, faults, limits, failed, effects, sections: new Sections() }
   return { ...given, ...services, selfName, driver, commands, memberLog, hub }
 }
 

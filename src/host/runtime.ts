@@ -59,11 +59,12 @@ export class Runtime {
   }
 
   async #openGateWhenCaughtUp(): Promise<void> {
-    const { gate, logger, readiness, state, storage } = this.#parts
+    const { coordination, gate, logger, readiness, state, storage } = this.#parts
     readiness.expectValues(() => state.catchingUp.lateText ?? storage.lateText)
     try {
       await state.catchingUp.atStart()
       await storage.complete()
+      await coordination.inheritClaims()
       if (this.#closing !== undefined) return
       gate.open()
       readiness.valuesArrived()

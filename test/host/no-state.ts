@@ -17,6 +17,7 @@ export const noState: StateReads = {
   marksCount: () => 0,
   heldMarks: () => [],
   holds: () => false,
+  isHeldBy: () => false,
   arrivalOf: () => undefined,
   arrivalBehind: () => Number.POSITIVE_INFINITY,
   spaces: () => [],

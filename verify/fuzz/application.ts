@@ -38,6 +38,7 @@ const RARE_REQUESTS = {
   'hearsay:remove': 'gone',
   'hearsay:slots': ['rmap\0key'],
   'hearsay:leads': [{ slotKey: 'rmap\0key', write: MARK, agoMs: 1, before: MARK }],
+  'hearsay:has-writes': [MARK],
   'hearsay:readable': 'map\0{}',
   'hearsay:schedule-runs': [
     { job: 'other', plannedMs: 0, ttlMs: 1000, ageMs: 5, starts: 1, leaves: 1, runner: 'gone' },

@@ -240,7 +240,7 @@ export class RunDriver {
   async #claimInterval(): Promise<RunEvent> {
     const { host, options, due } = this.#parts
     const { intervalMs: ttlMs = 0 } = due
-    return (await host.node.claim(`${due.job} interval`, { quorum: options.quorum, ttlMs }))
+    return (await host.claim(`${due.job} interval`, { quorum: options.quorum, ttlMs }))
       ? DONE
       : REFUSED
   }

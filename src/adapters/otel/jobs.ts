@@ -4,7 +4,7 @@
 import { type Context, context, ROOT_CONTEXT, type Span, SpanKind, trace } from '@opentelemetry/api'
 import type { Node } from '../../host/api/node-api.ts'
 import type { OnceResult } from '../../host/api/once-api.ts'
-import { UNCOUNTED } from '../../host/reports/activity/jobs.ts'
+import { SCHEDULED } from '../../host/reports/activity/jobs.ts'
 import type { Tracer } from '../../host/reports/activity/tracing.ts'
 import { newContext } from './options.ts'
 import { end, endAfter, markFailed, within } from './outcome.ts'
@@ -16,7 +16,7 @@ export function tracedJobs({ once, singleton }: Calls, spans: Spans, nameOf: Nam
   return {
     once(key, job, options) {
       // A scheduled job takes several keys for one run, and reports the run itself.
-      if (typeof job !== 'function' || UNCOUNTED in Object(options)) return once(key, job, options)
+      if (typeof job !== 'function' || SCHEDULED in Object(options)) return once(key, job, options)
       const begin = beginner(spans, nameOf, key)
       const outer = context.active()
       const call = begin('once', outer)

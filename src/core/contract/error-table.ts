@@ -42,7 +42,7 @@ export const errorTable = {
       },
       unconfirmed: {
         cause:
-          'Too few members confirmed a write or broadcast in time, or the data of a node that called `leave()`.',
+          'Too few members confirmed a write or broadcast in time, the writes of a lock, or the data of a node that called `leave()`.',
         retry:
           'Only if idempotent: the call has taken effect on this node, and spreads for as long as the node runs.',
         next: 'Run `hearsay doctor`, and look for [members that lack the value](troubleshooting/values.md).',
@@ -280,13 +280,13 @@ export const errorTable = {
   },
   HEARSAY_DISK_FAILED: {
     cause:
-      "A write with `durability: 'fsync'`, or of a single member, did not reach the disk or the database. Or `leave()` of the last member could not store the rest.",
+      "A write, `claim` or end of a job with `durability: 'fsync'`, or of a single member, did not reach the disk or the database. Or `leave()` of the last member could not store the rest.",
     retry:
-      'Do not repeat it: the write is in memory and spreads, so a second `add` would count twice.',
+      'Do not repeat a write: it is in memory and spreads, so a second `add` would count twice. Repeat a `claim`. The error of `once` says whether its job has run.',
     next: 'Repair the disk or the database. The node stores its values again by itself.',
     reasons: {
       'no-storage': {
-        cause: 'No member has a usable folder or a store, so nothing was written.',
+        cause: 'No member has a usable folder or a store, so nothing was written, and no job has run.',
         next: 'Choose [where to keep the values](state/persistence.md).',
       },
     },

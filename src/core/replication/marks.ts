@@ -61,6 +61,11 @@ export function heldMarks({ state }: StateFacts<'held'>, name: string): readonly
   })
 }
 
+export function isHeldBy({ state }: StateFacts<'own'>, name: string, mark: WriteMark): boolean {
+  const own = state.ownFeed(mark.channel)
+  return own?.feed.generation === mark.generation && own.heldBy(name) >= mark.version
+}
+
 /** Sends marked writes in this step, since the process may block before its next tick. */
 export function flushWrites(
   parts: PacketParts<Group>,

@@ -18,7 +18,15 @@ import { agreementViewOf } from './agreeing.ts'
 import { rejectedBy } from './clock-ahead.ts'
 import { slotViews } from './explaining.ts'
 import { laggardsOf } from './lag.ts'
-import { arrivalBehind, arrivalOf, heldMarks, holdsMark, marksCount, ownMarks } from './marks.ts'
+import {
+  arrivalBehind,
+  arrivalOf,
+  heldMarks,
+  holdsMark,
+  isHeldBy,
+  marksCount,
+  ownMarks,
+} from './marks.ts'
 import { expiryClockMs, type StateFacts } from './state-parts.ts'
 import { copiesOf } from './stored-copies.ts'
 import { tombstonesOf } from './tombstone-gc.ts'
@@ -55,6 +63,7 @@ export function readsOf(parts: StateFacts<Uses>): StateReads {
     marksCount: (scope) => marksCount(parts, scope),
     heldMarks: (name) => heldMarks(parts, name),
     holds: (mark) => holdsMark(parts, mark),
+    isHeldBy: (name, mark) => isHeldBy(parts, name, mark),
     arrivalOf: (key, mark) => arrivalOf(parts, key, mark),
     arrivalBehind: (mark) => arrivalBehind(parts, mark),
     hasLastingValue() {

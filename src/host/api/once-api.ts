@@ -51,7 +51,8 @@ export interface LockHandle extends AsyncDisposable {
   /** Aborts when the lock expires or is lost, and when this node leaves or closes. */
   readonly signal: AbortSignal
   /**
-   * Frees the lock. Does nothing if it has ended already.
+   * Frees the lock. Does nothing if it has ended already. If this process has written shared values while it held the lock,
+   * it first [waits for the voters](guarantees/locks.md#locks-around-shared-values), and may reject.
    * @example
    * const lock = await node.acquire('import')
    * await lock.release()
@@ -124,7 +125,8 @@ export interface NodeOnce {
   ) => Promise<OnceResult<T>>
   /**
    * Takes a key, without a job. One call gets true. All others, also on this member, get false until `ttlMs` is over.
-   * The key stays taken if this member fails, so its job runs once or not at all. Rejects as `once` does.
+   * The key stays taken if this member fails, so its job runs once or not at all. Rejects as `once` does, also if
+   * its key [cannot be stored](guarantees/jobs.md#when-the-storage-fails).
    * @example
    * if (await node.claim('cleanup 12:00', { ttlMs: 3_600_000 })) console.log('cleaning up')
    */
@@ -148,7 +150,8 @@ export interface NodeOnce {
   /**
    * A distributed lock. Waits until no other critical section with this key runs, runs the callback, and resolves with its result.
    * The calls of one process run in their order. Rejects with `HEARSAY_TIMEOUT`: its `reason` is `busy` or `silent` if
-   * the callback did not run, and `lost` if the lock was lost or expired while it ran. It is not reentrant. A key has up to
+   * the callback did not run, `lost` if the lock was lost or expired while it ran, and `unconfirmed` if
+   * [its shared values](guarantees/locks.md#locks-around-shared-values) may not reach the next holder. It is not reentrant. A key has up to
    * 1000 characters. [In a partition](guarantees/partitions.md), only one side gets it.
    * @example
    * const rate = await node.lock('refresh rate', async () => 1.08, { timeoutMs: 5000 })

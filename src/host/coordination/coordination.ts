@@ -5,6 +5,7 @@ import { departedName } from '../../core/base/departed-name.ts'
 import type { Config, MemberView, Notice, Reads } from '../../core/index.ts'
 import type { Unfinished } from '../api/waiting-api.ts'
 import type { Commands } from '../base/async/commands.ts'
+import type { Sections } from '../base/async/sections.ts'
 import type { MemberChange, Part } from '../base/part.ts'
 import type { Reader } from '../members/member-reads.ts'
 import type { Hub } from '../messaging/events/hub.ts'
@@ -33,6 +34,7 @@ import { Traces } from './leases/protocol/traces.ts'
 import { Lifeline, type Remains } from './leases/trustees/lifeline.ts'
 import { candidatesOf, Trustee } from './leases/trustees/trustee.ts'
 import { ClaimRecords } from './leases/voter/claim-records.ts'
+import { inheritClaims } from './leases/voter/inherited-claims.ts'
 import { storeClaims } from './leases/voter/stored-claims.ts'
 import { UnreportedRuns } from './leases/voter/unreported-runs.ts'
 import { Voter } from './leases/voter/voter.ts'
@@ -63,6 +65,7 @@ export interface CoordinationParts
   readonly messenger: Messenger
   readonly reader: Reader
   readonly rows: StoredRows
+  readonly sections: Sections
   readonly remains?: (() => Remains) | undefined
 }
 
@@ -76,6 +79,8 @@ export class Coordination implements Part {
   readonly singletons: Singletons
   readonly leases: Leases
   readonly openRuns: OpenRuns
+  /** The last step before this node is ready. It never rejects. */
+  readonly inheritClaims: () => Promise<void>
   readonly #parts: CoordinationParts
   readonly #shards: Shards
   readonly #trustee: Trustee
@@ -115,12 +120,13 @@ export class Coordination implements Part {
     })
     const isCutOff = () => this.leases.council.isCutOff()
     this.counts = new Counts({ ...parts, tables: this.tables, isCutOff })
-    const leases = makeLeases(this.tables.host, parts)
+    const { inherit, leases } = makeLeases(this.tables.host, parts)
+    this.inheritClaims = inherit
     paths.onChange((name) => leases.voter.memberChanged(name, false))
     activity.council = () => reportOf(leases.council, parts.allowsSplit)
     activity.jobs.stalls = () => leases.stalls.list()
     this.#shards = makeShards(leases, this.ownership, parts)
-    const locks = new Locks(leases)
+    const locks = new Locks(leases, parts.sections)
     activity.locks = locks
     this.locks = locks
     this.holders = new Holders(
@@ -309,7 +315,7 @@ function makeShards(
 }
 
 /** Builds the council, this node's voter, and the leases that stand on both. */
-function makeLeases(host: TableHost, parts: CoordinationParts): Leases {
+function makeLeases(host: TableHost, parts: CoordinationParts) {
   const showsExits = parts.config.fastCrashDetection && !parts.config.tcpOnly
   const attendance = new Attendance(host, showsExits)
   const { hasExited, latestMs } = attendance
@@ -325,7 +331,7 @@ function makeLeases(host: TableHost, parts: CoordinationParts): Leases {
   const onRestored = () => council.shareRestored()
   storeClaims({ clock: host.clock, rows: parts.rows, claims, tokens, onRestored })
   const voter = new Voter({ host, claims, council, runs, tokens, traces, unreported, writes })
-  return new Leases({
+  const leases = new Leases({
     ...parts,
     host: { ...host, ready: parts.ready },
     council,
@@ -336,4 +342,5 @@ function makeLeases(host: TableHost, parts: CoordinationParts): Leases {
     writes,
     showsExits,
   })
+  return { leases, inherit: () => inheritClaims({ claims, council, host }) }
 }

@@ -7,6 +7,7 @@
 import { HearsayError, type Millis } from '../../core/index.ts'
 import type { LockOptions, NodeOnce } from '../api/once-api.ts'
 import { checkFunction } from '../base/arguments.ts'
+import { Section, type Sections } from '../base/async/sections.ts'
 import { RESOLVED } from '../base/async/waiting.ts'
 import { COST_BYTES } from '../base/budget.ts'
 import { warnEachMinute } from '../base/warning-limit.ts'
@@ -19,6 +20,7 @@ import { LEASE_MS } from './hand-over/times.ts'
 import { type Call, keyOf } from './leases/caller/call.ts'
 import { CallWait, type Delay } from './leases/caller/call-wait.ts'
 import { tooLate } from './leases/caller/held-leases.ts'
+import { HeldWrites } from './leases/caller/held-writes.ts'
 import { FRESH_SHARE, type Lease } from './leases/caller/lease.ts'
 import type { Leases } from './leases/caller/leases.ts'
 import { BEHIND, heldBy, timedOut, withTitle } from './leases/caller/misses.ts'
@@ -45,6 +47,8 @@ export class Locks implements LockReads {
   expired = 0
   readonly waits = noDurations()
   readonly #leases: Leases
+  readonly #sections: Sections
+  readonly #writes: HeldWrites
   readonly #queueByName = new Map<string, Queue>()
   readonly #holdByName = new Map<string, { readonly lease: Lease; readonly sinceMs: Millis }>()
   readonly #timedOut = new ExpiringRows<{ count: number; untilMs: Millis }>(NAMES_MAX)
@@ -53,8 +57,10 @@ export class Locks implements LockReads {
   /** The calls that have not begun to ask the members. */
   #queuedCalls = 0
 
-  constructor(leases: Leases) {
+  constructor(leases: Leases, sections: Sections) {
     this.#leases = leases
+    this.#sections = sections
+    this.#writes = new HeldWrites(leases, leases.pausesOf({ kind: 'lock' }))
   }
 
   readonly lock: NodeOnce['lock'] = async (name, section, options = {}) => {
@@ -62,14 +68,18 @@ export class Locks implements LockReads {
     checkFunction('section', section)
     const lease = await this.#acquire(callOf(name, options, section))
     this.#hold(name, lease, options)
+    const [scope, writesBefore] = [new Section(), this.#writes.count]
     try {
-      const value = await section({
+      const value = await this.#sections.run(scope, section, {
         token: lease.token,
         get signal() {
           return lease.signal
         },
       })
-      if (lease.loss !== undefined) throw lease.loss
+      const hasWritten = scope.hasWritten && this.#writes.count !== writesBefore
+      const confirming = hasWritten ? this.#writes.confirm(name, lease) : undefined
+      if (confirming !== undefined) await confirming
+      else if (lease.loss !== undefined) throw lease.loss
       return value
     } finally {
       this.#release(name, lease)
@@ -83,10 +93,12 @@ export class Locks implements LockReads {
     const lease = await this.#acquire(callOf(name, options, options.ttlMs))
     this.#hold(name, lease, options)
     const { leaseMs } = options
+    const writesBefore = this.#writes.count
     let extensions = 0
+    let releasing: Promise<void> | undefined
     const extend = async (ms: Millis) => {
       checkTtl('ms', ms)
-      if (!this.#endAfter(name, lease, ms))
+      if (releasing !== undefined || !this.#endAfter(name, lease, ms))
         throw lease.loss ?? lease.signal.reason ?? lost(name, 'it was released; acquire it again')
       const number = ++extensions
       const confirming = lease.cover(ms, leaseMs ?? leaseFor(ms))
@@ -96,8 +108,12 @@ export class Locks implements LockReads {
       if (number === extensions) this.#endAfter(name, lease, ms)
     }
     const release = () => {
-      this.#release(name, lease)
-      return this.#leases.client.written()
+      // Only the first call reports a failure.
+      if (releasing !== undefined) return releasing.catch(() => {})
+      releasing = this.#releaseHandle(name, lease, writesBefore)
+      // Many callers do not await it.
+      releasing.catch(() => {})
+      return releasing
     }
     return {
       token: lease.token,
@@ -144,6 +160,18 @@ export class Locks implements LockReads {
       warnEachMinute(host, { lock: name, ttlMs }, text, name)
       return lost(name, `it has expired after ${ttlMs} ms; ${advice}`)
     })
+  }
+
+  /** A handle has no callback, so each write of the process counts. The signal has reported an earlier loss. */
+  async #releaseHandle(name: string, lease: Lease, writesBefore: number): Promise<void> {
+    const mayWait = this.#writes.count !== writesBefore && lease.loss === undefined
+    try {
+      const confirming = mayWait ? this.#writes.confirm(name, lease) : undefined
+      if (confirming !== undefined) await confirming
+    } finally {
+      this.#release(name, lease)
+      await this.#leases.client.written()
+    }
   }
 
   #release(name: string, lease: Lease): void {

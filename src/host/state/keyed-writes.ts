@@ -1,6 +1,6 @@
-// Carries out the writes that depend on earlier ones: updates, and deletes (deletes.ts). Other writes only keep their order with them.
+// Carries out updates, passes deletes on (deletes.ts), and keeps all writes to one key in their order.
 //
-// An update takes a lock on its key, fetches the newest slots, and holds the lock until its write has resolved. The
+// An update takes a lock on its key, fetches the newest slots, and holds the lock until the seats have its write. The
 // updates of this process that wait for one key share that turn, and its later writes to the key wait behind them.
 
 import { type SlotPlace, slotKey } from '../../core/index.ts'
@@ -54,15 +54,22 @@ export class KeyedWrites {
   readonly write = (write: SharedWrite): Promise<Written> => {
     const isQueued = this.#turnsBySlot.size > 0 && this.#turnsBySlot.has(slotKey(placeOf(write)))
     if (!isQueued) return this.#writeNow(write)
-    return this.#enqueue(placeOf(write), write.options, false, async () => this.#writeNow(write))
+    // The write belongs to the lock of its caller, if any.
+    let written!: Promise<Written>
+    const bound = this.#bound(() => {
+      written = this.#writeNow(write)
+    })
+    return this.#enqueue(placeOf(write), write.options, false, async () => {
+      bound()
+      return await written
+    })
   }
 
   readonly update = (place: SlotPlace, options: WriteOptions, edit: Edit): Promise<Written> => {
     let write: SharedWrite | undefined
-    const read = () => {
+    const bound = this.#bound(() => {
       write = edit()
-    }
-    const bound = this.#parts.bindContext?.<void, void>(read) ?? read
+    })
     return this.#enqueue(place, options, true, async () => {
       bound()
       return write === undefined ? NOTHING_DONE : await this.#writeNow(write)
@@ -71,6 +78,10 @@ export class KeyedWrites {
 
   readonly clear = (map: string, options: WriteOptions): Promise<Written> =>
     this.#calls.run(() => this.#asWork(() => this.#deletes.clear(map, options)))
+
+  #bound(callback: () => void): () => void {
+    return this.#parts.bindContext?.<void, void>(callback) ?? callback
+  }
 
   #writeNow(write: SharedWrite): Promise<Written> {
     const { map, key, op, options } = write
@@ -126,6 +137,7 @@ export class KeyedWrites {
   /** Ends at least the first turn, and never rejects. */
   async #takeLocked(place: SlotPlace, turns: Set<Turn>): Promise<void> {
     const { config, gate, lock } = this.#parts
+    const named = (error: unknown) => Promise.reject(namedError(error, 'update', titleOf(place)))
     let taken = [...turns]
     const section = async ({ signal }: { readonly signal: AbortSignal }) => {
       taken = [...turns]
@@ -135,7 +147,7 @@ export class KeyedWrites {
       for (const turn of taken.filter((one) => turns.has(one))) {
         const written = turn.write()
         writes.push(written)
-        turn.settle.resolve({ written: written.then((result) => ended.then(() => result)) })
+        turn.settle.resolve({ written: written.then((result) => ended.then(() => result, named)) })
       }
       await this.#parts.urgently(Promise.allSettled(writes))
     }

@@ -14,6 +14,7 @@ import type { Waiting } from '../api/waiting-api.ts'
 import { checkCount, checkWaiting } from '../base/arguments.ts'
 import { type Commands, errorFor } from '../base/async/commands.ts'
 import { type EffectCalls, livingWaitMs, unconfirmed } from '../base/async/effect-calls.ts'
+import type { Sections } from '../base/async/sections.ts'
 import { type CallLimits, CallTable } from '../base/call-table.ts'
 import type { Clock } from '../base/clock.ts'
 import { namedError } from '../base/named-error.ts'
@@ -49,6 +50,7 @@ export interface StateCommandsParts {
   readonly config: Config
   readonly effects: EffectCalls
   readonly gate: JoinGate
+  readonly sections: Sections
   readonly storage: Pick<Storage, 'confirmed' | 'keepsOwnKeys' | 'refusal' | 'settled'>
   /** The other living members that hold state. */
   readonly peerNames: () => readonly string[]
@@ -81,12 +83,13 @@ export class StateCommands implements StateAsker {
   }
 
   readonly write = (command: StateWrite, options: WriteOptions): Promise<Written> => {
-    const { config, gate } = this.#parts
+    const { config, gate, sections } = this.#parts
     const needed = options.acks ?? 'second'
     const isForLiving = needed === 'second' || needed === 'all'
     const timeoutMs = options.timeoutMs ?? (isForLiving ? livingWaitMs(config) : WAIT_MS)
     const calls = needed === 1 ? this.#plainWrites : this.#awaitedWrites
     calls.enter()
+    if (command.kind !== 'state-put' || command.map !== PRESENCE_MAP) sections.noteWrite()
     const outcome = gate.isOpen
       ? this.#put(command, { needed, timeoutMs })
       : gate.pass(bytesOf(command), { timeoutMs: options.timeoutMs }, (rest) =>

@@ -20,6 +20,10 @@ const write = a.state.map('flags').set('sale', true, { acks: 'all' })
 // The default folder is out of reach.
 const refusal = { reason: 'no-storage', message: /create .*data, and name it in --allow-fs-read/ }
 await (dataDir ? write : assert.rejects(write, refusal))
+const job = a.once('mail', () => {}, { ttlMs: 60_000 })
+await (dataDir ? job : assert.rejects(job, { ...refusal, message: /the job has not run/ }))
+const claim = a.claim('payout', { ttlMs: 60_000 })
+await (dataDir ? claim : assert.rejects(claim, refusal))
 await b.lock('report', () => {})
 await runOnce(a, 'report', () => {})()
 await expressStore(a, 'api').increment('client')

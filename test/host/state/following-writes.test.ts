@@ -159,6 +159,15 @@ describe('the next holder', () => {
   const raise = (node: Node, options = {}) =>
     prices(node).set('tea', large(priceAt(node) + 1), options)
 
+  /** The lock of a section that throws is released without a wait for its writes. */
+  function raiseAndThrow(node: Node) {
+    const section = () => {
+      void raise(node, { acks: 1 })
+      throw new Error('planned')
+    }
+    return node.lock('tea', section).catch(() => {})
+  }
+
   test('of a lock loses no change, also while packets get lost', async () => {
     const { cluster } = await started(7)
     cluster.lose(0.05)
@@ -322,7 +331,7 @@ describe('the next holder', () => {
     const { cluster, n1, n2 } = await started(12)
     const comparisons = () => n2.metrics().state_syncs_total ?? 0
     await cluster.complete(n2.lock('tea', () => {}))
-    const holding = n1.lock('tea', () => void raise(n1, { acks: 1 }))
+    const holding = raiseAndThrow(n1)
     await cluster.complete(holding.then(() => cluster.after(0, () => cluster.freeze('n1', 1000))))
     const before = comparisons()
     expect(await cluster.complete(n2.lock('tea', () => priceAt(n2)))).toBe(1)
@@ -332,7 +341,7 @@ describe('the next holder', () => {
   test('does not begin without the writes of a living holder, and names the cause', async () => {
     const { cluster, n1, n2 } = await started(3)
     await cluster.complete(n2.lock('tea', () => {}))
-    const holding = n1.lock('tea', () => void raise(n1, { acks: 1 }))
+    const holding = raiseAndThrow(n1)
     await cluster.complete(holding.then(() => cluster.after(0, () => cluster.freeze('n1', 3000))))
     const early = n2.lock('tea', () => priceAt(n2), { timeoutMs: 1000 })
     await expect(cluster.complete(early)).rejects.toThrow('writes of an earlier holder')

@@ -5,16 +5,15 @@ import { Traces } from '../../../src/host/coordination/leases/protocol/traces.ts
 import { EarlierWrites } from '../../../src/host/messaging/messages/earlier-writes.ts'
 import type { Node } from '../../../src/index.ts'
 import { type SimCluster, simCluster } from '../../../src/testing/index.ts'
-import { loggerTo } from '../coordination/rig.ts'
 
 const HOUR_MS = 3_600_000
 const prices = (node: Node) => node.state.map<number>('prices')
 const readTea = (node: Node) => node.lock('tea', () => prices(node).get('tea'))
 
 /** With rare rounds, a day passes quickly, and no repair comes before the lock. */
-async function started(warnings: string[] = []) {
+async function started() {
   const rounds = { probeIntervalMs: 120_000, gossipIntervalMs: 20_000, healIntervalMs: 600_000 }
-  const options = { logger: loggerTo(warnings), stateSyncIntervalMs: 600_000, ...rounds }
+  const options = { logger: false, stateSyncIntervalMs: 600_000, ...rounds } as const
   const cluster = await simCluster({ nodes: 3, seed: 1, options })
   onTestFinished(() => cluster.close())
   await cluster.complete(readTea(cluster.node('n3')))
@@ -61,19 +60,15 @@ test('a process that has started beside a member that was cut off reads them too
   expect(await cluster.complete(n4.join('n1').then(() => readTea(n4)))).toBe(1)
 })
 
-test('a holder that cannot catch up reports that, and tries again after a minute', async () => {
-  const warnings: string[] = []
-  const cluster = await started(warnings)
+test('a holder that cannot catch up does not begin', async () => {
+  const cluster = await started()
+  const n3 = cluster.node('n3')
   await writeAndForget(cluster)
   const catchUp = spyOnCatchUps().mockResolvedValue(false)
-  const asked: number[] = []
-  for (const pauseMs of [0, 1000, 60_000]) {
-    await cluster.run(pauseMs)
-    await cluster.complete(readTea(cluster.node('n3')))
-    asked.push(catchUp.mock.calls.length)
-  }
-  expect(asked).toEqual([2, 2, 4])
-  expect(warnings).toContainEqual(expect.stringContaining('may read old values'))
+  const early = n3.lock('tea', () => {}, { timeoutMs: 100 })
+  await expect(cluster.complete(early)).rejects.toThrow('writes of an earlier holder')
+  catchUp.mockRestore()
+  expect(await cluster.complete(readTea(n3))).toBe(1)
 })
 
 test('a daily lock waits for no catch-up if no holder has written', async () => {

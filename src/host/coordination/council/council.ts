@@ -169,6 +169,11 @@ export class Council {
     return this.#ranking.nearest(key, Number.POSITIVE_INFINITY)
   }
 
+  /** Silence is no proof of that. */
+  hasEnded(seat: Seat): boolean {
+    return this.#parts.attendance.hasEnded(seat)
+  }
+
   /** Calls the listener after each change of the term, and of `isMixed`. */
   onChange(listener: () => void): void {
     this.#listeners.push(listener)

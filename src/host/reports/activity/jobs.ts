@@ -6,8 +6,8 @@ import type { Clock } from '../../base/clock.ts'
 import type { Faults } from '../faults/faults.ts'
 import { Calls, patternOf } from './rows.ts'
 
-/** An option of `once` for a caller that counts its runs itself. */
-export const UNCOUNTED: unique symbol = Symbol.for('hearsay.uncounted')
+/** An option of `once` and `claim` for a scheduler. It counts its runs itself, and goes on if the storage fails. */
+export const SCHEDULED: unique symbol = Symbol.for('hearsay.uncounted')
 /** An option of `once`: a function that receives the lease. Unlike a job that reads its signal, it changes no outcome. */
 export const ON_LEASE: unique symbol = Symbol.for('hearsay.on-lease')
 

@@ -24,6 +24,7 @@ export function storageOf(given: NodeStorageParts) {
   if (state?.store) storage = new StoreStorage({ ...parts, ...state, store: state.store })
   else storage = opened ? new FolderStorage(parts, opened) : new NoStorage(parts, unstored)
   answerOldCopies(parts, () => (state?.store ? Number.POSITIVE_INFINITY : storage.storedMs))
+  given.rows.storage = storage
   const memberSeen = (member: MemberView) => {
     if (!storage.isKeeping && unstored === undefined) return
     if (isPeer(member, config.name)) peers.add(member.name)

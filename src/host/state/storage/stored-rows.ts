@@ -29,6 +29,12 @@ export type SentRow = readonly [table: string, written: unknown]
 
 export type Change = readonly [table: RowTable<StoredRow>, row: StoredRow]
 
+/** storage.ts describes both. */
+interface StorageRules {
+  readonly refusal?: Error | undefined
+  settled(): Promise<void> | undefined
+}
+
 /** While the store is down, expired rows are dropped whenever so many more have changed. */
 const PURGE_EVERY = 100_000
 
@@ -38,6 +44,8 @@ export class StoredRows {
   onFlush: (() => Promise<unknown> | undefined) | undefined
   /** Set if members share their storage. */
   onPost: ((changes: readonly Change[]) => void) | undefined
+  /** The rules of writes, which hold for the ends of jobs too. */
+  storage: StorageRules | undefined
   readonly #clock: Clock
   readonly #tableByName = new Map<string, RowTable<StoredRow>>()
   readonly #changeByKey = new Map<string, Change>()

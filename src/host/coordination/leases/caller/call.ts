@@ -11,6 +11,10 @@ export interface Call extends Omit<ClaimOptions, 'ttlMs'>, Limits {
   /** The key as the voters know it: all but jobs have a prefix. */
   readonly key: string
   readonly leaseMs?: Millis | undefined
+  /** Of a job or a claim: how long its key stays taken. */
+  readonly ttlMs?: Millis | undefined
+  /** No caller could handle a failure of the storage, so the call goes on. */
+  readonly isScheduled?: boolean
   /** A try is a lock with `timeoutMs: 0`. It gives up if another run has the key. */
   readonly isTry?: boolean
   /** Locks whose `work` is the same as text are likely to be held for equally long. */

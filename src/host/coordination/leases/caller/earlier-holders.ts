@@ -3,7 +3,9 @@
 // A mark needs only its own writes, from whichever member has them. After a loss, any one member may be the only one
 // with a resolved write, so this node catches up with all. That also shows that a mark names writes which no member has.
 // old-writes.ts covers the writes whose traces the seats have forgotten.
-// Invariant: a holder begins without the writes of a mark only if their writer is gone, or if this node refuses them.
+//
+// Invariant: a holder begins without the writes of a mark only if their writer is gone, and it has caught up with a quorum of the
+// seats. Those have the writes of each lock that has resolved (held-writes.ts). A node without room may begin, since its reads throw.
 
 import { giveUpMs, silenceMs } from '../../../../core/base/waits.ts'
 import { isLiving, type Millis, type WriteMark } from '../../../../core/index.ts'
@@ -126,9 +128,13 @@ export class EarlierHolders {
     }
     const outcome = await Promise.race([arrivals, catchUp()]).finally(() => ended.abort(ENDED))
     if (outcome === true) return true
-    if (marks.some((mark, at) => outcome[at] === 'late' && this.#lives(mark))) return false
-    for (const mark of marks) if (!writes.reads.holds(mark)) writes.reportStale(mark.name)
-    return true
+    const lacking = marks.filter((mark) => !writes.reads.holds(mark))
+    if (lacking.length === 0) return true
+    // A refusal comes at once, and so would that of each further bid.
+    if (lacking.some((mark) => this.#lives(mark)) && !writes.reads.lacksRoom?.())
+      return await pause(host.clock, PROMPT_MS).then(() => false)
+    // The stamps of such writes are in the future, so no catch-up ends.
+    return await this.#mayDoWithout(lacking, !outcome.includes('late'))
   }
 
   /** In a cluster without shared values, no holder waits for a silent member. */
@@ -137,14 +143,33 @@ export class EarlierHolders {
     const { reads } = writes
     const isUnused = () => reads.stats().sharedKeys === 0 && reads.isFetching?.() !== true
     if (losses.length === 0) return true
-    if (isUnused() && ((await writes.catchUp(PROMPT_MS)) || isUnused())) return true
+    if (isUnused() && (await writes.catchUp(PROMPT_MS))) return true
+    if (isUnused() && (await this.#hasSeats()) && isUnused()) return true
     const peers = this.#peersFor(losses)
     if (await (peers === 'all' ? this.#catchUp(sinceMs) : writes.catchUp(WAIT_MS, peers)))
       return true
     // The catch-up itself begins a pull from each silent member.
     if (reads.isFetching?.((name) => !host.paths.isDoubted(name)) === true) return false
-    for (const { name } of losses) writes.reportStale(name)
+    const living = losses.filter((loss) => loss.name !== host.selfName && this.#lives(loss))
+    const hasWriters = await Promise.all(
+      living.map(({ name }) => writes.catchUp(WAIT_MS, { name })),
+    )
+    return (
+      (!hasWriters.includes(false) || reads.lacksRoom?.() === true) &&
+      (await this.#mayDoWithout(losses))
+    )
+  }
+
+  /** Reports the writers if so. */
+  async #mayDoWithout(missing: readonly Trace[], isRefused = false): Promise<boolean> {
+    const { writes } = this.#parts
+    if (!isRefused && !writes.reads.lacksRoom?.() && !(await this.#hasSeats())) return false
+    for (const { name } of missing) writes.reportStale(name)
     return true
+  }
+
+  async #hasSeats(): Promise<boolean> {
+    return (await this.#old.askSeats()).length === 0
   }
 
   /** Two members have each resolved write of a living writer. So one is not needed: that behind a broken path, or the suspect writer. */

@@ -184,15 +184,21 @@ export class Lease {
     this.#ttl = undefined
   }
 
-  /** Notes that the job has finished: its key stays taken for this time. The report goes on if the seats are late. */
+  /**
+   * Notes that the job has finished: its key stays taken for this time. The report goes on if the seats are late.
+   * Rejects if the storage fails.
+   */
   async finish(ttlMs: Millis, hasFailed: boolean): Promise<void> {
     const { clock, onEnd, run } = this.#parts
-    const isDeparted = this.#state === 'departed'
+    const isOpen = this.#state === 'held' || this.#state === 'lost'
     this.#stop('ended')
     this.#reportEnd(ttlMs, { stage: 'done', hasFailed })
     const reporting = run.finish(ttlMs, hasFailed)
-    if (!isDeparted) await waitAtMost(clock, { timeoutMs: ASK_MS }, reporting)
-    onEnd()
+    try {
+      if (isOpen) await run.stored(waitAtMost(clock, { timeoutMs: ASK_MS }, reporting))
+    } finally {
+      onEnd()
+    }
   }
 
   /** Frees the key for another run. */

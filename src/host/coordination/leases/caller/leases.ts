@@ -44,6 +44,7 @@ import {
   delayOf,
   errorOf,
   type Miss,
+  storageError,
   timedOut,
   UNANSWERED,
   UNWRITTEN,
@@ -172,7 +173,7 @@ export class Leases implements AttemptParts {
     }
   }
 
-  /** A claim is a job without work. It is true only when a quorum knows its end, since a crash must not free the key. */
+  /** A claim is a job without work. It is true only when a quorum and the storage have its end, since a crash must not free the key. */
   async #claim(wait: CallWait, ttlMs: Millis): Promise<boolean> {
     const { clock } = this.host
     const { call } = wait
@@ -186,10 +187,13 @@ export class Leases implements AttemptParts {
     const { run } = outcome
     const [endMs, safeUntilMs] = [clock.now() + ttlMs, run.bid.untilMs - LEASE_MS / 2]
     const timeoutMs = safeUntilMs - clock.now()
-    const isConfirmed = (await waitAtMost(clock, { timeoutMs }, run.finish(ttlMs, false))) === true
-    if (!isConfirmed || this.pauses.ended !== undefined || clock.now() >= run.bid.untilMs) {
+    const reported = run.finish(ttlMs, false)
+    const stored = run.stored(reported).catch((error) => (call.isScheduled ? reported : error))
+    const end = await waitAtMost(clock, { timeoutMs }, stored)
+    if (end !== true || this.pauses.ended !== undefined || clock.now() >= run.bid.untilMs) {
       run.revoke()
-      throw this.pauses.ended ?? errorOf(call, { kind: 'undecided' })
+      const unstored = end instanceof Error && storageError(call, end, 'the key is free again')
+      throw this.pauses.ended ?? (unstored || errorOf(call, { kind: 'undecided' }))
     }
     // If this process was paused in between, another node may have the key now.
     if (clock.now() < endMs) return true
@@ -338,6 +342,7 @@ export class Leases implements AttemptParts {
       wait.rest = remaining(clock, limits)
     }
     pauses.throwIfEnded()
+    this.reports.checkStorage(call)
   }
 
   /** A healthy cluster has its council within this wait. After it, calls use their own limits, and name the cause. */

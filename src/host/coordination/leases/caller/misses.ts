@@ -79,6 +79,14 @@ export function noRoom(call: Call): HearsayError {
   return new HearsayError('HEARSAY_NO_ROOM', text)
 }
 
+/** The failure of the storage for a job key, with what has become of the job. */
+export function storageError(call: Call, error: Error, outcome: string): Error {
+  if (!(error instanceof HearsayError)) return error
+  const { cause, code, message, reason } = error
+  const text = `${titleOf(call)}: ${outcome}; its key cannot be stored: ${message}`
+  return new HearsayError(code, text, { cause, ...(reason && { reason }) })
+}
+
 /** The error of a try, or of a call whose time has ended. */
 export function timedOut(call: Call, { reason, text }: DelayCause, withinMs = 0): HearsayError {
   const when = withinMs === 0 ? ' at once' : `, at least not within ${Math.round(withinMs)} ms`

@@ -2,7 +2,7 @@
 // they were made, or have started among members that were. The seats that have just voted for it were not.
 //
 // Invariant: a holder begins only if its node has caught up with a quorum of seats within half the life of a trace,
-// or has reported that it could not.
+// or if its reads throw for lack of room.
 
 import type { Millis } from '../../../../core/index.ts'
 import type { EarlierWrites } from '../../../messaging/messages/earlier-writes.ts'
@@ -11,11 +11,11 @@ import { isQuorum } from '../../council/term.ts'
 import type { TableHost } from '../../hand-over/table.ts'
 import { TRACE_KEPT_MS } from '../protocol/traces.ts'
 
-/** A node that refuses writes never catches up, and must not delay each of its locks. */
+/** A node without room never catches up, and must not delay each of its locks. */
 const RETRY_MS = 60_000
 
 export interface OldWritesParts {
-  readonly host: Pick<TableHost, 'clock' | 'paths' | 'selfName'>
+  readonly host: Pick<TableHost, 'clock' | 'selfName'>
   readonly council: Pick<Council, 'term'>
   readonly writes: EarlierWrites
 }
@@ -44,17 +44,16 @@ export class OldWrites {
   }
 
   async #catchUp(beganMs: Millis): Promise<boolean> {
-    const { host, writes } = this.#parts
-    const missing = await this.#askSeats()
-    const isFetching = writes.reads.isFetching?.((name) => !host.paths.isDoubted(name))
-    if (missing.length > 0 && isFetching) return false
+    const { writes } = this.#parts
+    const missing = await this.askSeats()
+    if (missing.length > 0 && writes.reads.lacksRoom?.() !== true) return false
     for (const name of missing) writes.reportStale(name)
     this.#dueMs = beganMs + (missing.length === 0 ? TRACE_KEPT_MS / 2 : RETRY_MS)
     return true
   }
 
-  /** Resolves with the seats that a quorum lacks. */
-  #askSeats(): Promise<readonly string[]> {
+  /** Catches up with the seats. Resolves with those that a quorum lacks. */
+  askSeats(): Promise<readonly string[]> {
     const { council, host, writes } = this.#parts
     const seats = council.term?.seats ?? []
     const missing = new Set(seats.map(({ name }) => name))

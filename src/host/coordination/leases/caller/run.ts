@@ -121,6 +121,11 @@ export class Run {
     return reports.send(claim, isWanted, this.call.kind !== 'claim')
   }
 
+  /** After `finish`: adds the wait for the storage to a wait for its report. */
+  stored<T>(reported: Promise<T>): Promise<T> {
+    return this.#parts.reports.store(this.#open.claim ?? this.bid, reported)
+  }
+
   /** Takes the report of `finish` back. Of two ends of one run, the seats keep the earlier. */
   revoke(): void {
     const { host, reports, runs, voter } = this.#parts
