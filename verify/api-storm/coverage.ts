@@ -33,6 +33,8 @@ const CASES_MIN = {
   'receiver sees the write': 600,
   'next holder sees the write': 150,
   'update is kept': 100,
+  'change of a cut-off holder is kept': 100,
+  'write after a delete stays': 100,
   'delete wins': 25,
   'write outlasts a full stop': 800,
   'deleted key stays deleted': 600,

@@ -1,4 +1,4 @@
-// Defects by which something that follows a write misses it. The workload `causality` must find each.
+// Defects by which something that follows a write misses it. The workload `causality` must find each, unless its row names another.
 
 import type { Mutant, Patch } from './mutant.ts'
 
@@ -45,9 +45,36 @@ const rows: readonly Row[] = [
     name: 'delete-is-not-repeated',
     defect: 'removes only the writes that had arrived at the call',
     aim: 'order',
-    file: 'host/state/keyed-writes.ts',
-    find: 'isLast && hasSurvivor(',
-    replace: 'false && hasSurvivor(',
+    file: 'host/state/deletes.ts',
+    find: 'missed.length === 0 ?',
+    replace: 'missed.length >= 0 ?',
+  },
+  {
+    name: 'delete-removes-later-writes',
+    situation: { workloads: ['rewrites'], faults: [] },
+    defect: 'repeats a delete over each write that the members report',
+    aim: 'order',
+    file: 'host/state/write-times.ts',
+    find: 'ms > roundTripMs',
+    replace: 'ms >= 0 * roundTripMs',
+  },
+  {
+    name: 'clear-removes-later-adds',
+    situation: { workloads: ['rewrites'], faults: [] },
+    defect: 'clears a set again after it has caught up',
+    aim: 'order',
+    file: 'host/state/deletes.ts',
+    find: '.filter(wasHeld)',
+    replace: '.filter((slot) => wasHeld(slot) || true)',
+  },
+  {
+    name: 'lock-resolves-while-cut-off',
+    situation: { workloads: ['cut-off-holders'], nodes: 3, faults: [['partition', 6000, 50_000]] },
+    defect: 'resolves a lock whose writes only its own side has',
+    aim: 'delivery',
+    file: 'host/coordination/lock.ts',
+    find: 'scope.hasWritten &&',
+    replace: 'false &&',
   },
 ]
 

@@ -18,6 +18,7 @@ import { causality } from './causality.ts'
 import { channels } from './channels.ts'
 import { contention } from './contention.ts'
 import { copies } from './copies.ts'
+import { cutOffHolders } from './cut-off-holders.ts'
 import { effects } from './effects.ts'
 import { events } from './events.ts'
 import { handlers } from './handlers.ts'
@@ -36,6 +37,7 @@ import { quorums } from './quorums.ts'
 import { drawQuotaPlan, quotas } from './quotas.ts'
 import { relays } from './relays.ts'
 import { requests } from './requests.ts'
+import { rewrites } from './rewrites.ts'
 import { routes } from './routes.ts'
 import { schedules } from './schedules.ts'
 import { shards } from './shards.ts'
@@ -80,10 +82,13 @@ export const WORKLOADS: Readonly<Record<string, MakeWorkload>> = {
   effects,
   stored,
   quotas,
+  rewrites,
+  'cut-off-holders': cutOffHolders,
 }
 
 const OF_JOBS = ['jobs', 'singletons', 'locks', 'owners', 'limits', 'quorums', 'handles', 'shards']
 const OF_DEPLOYMENTS = ['starts', 'handlers', 'long-runs', 'schedules', 'contention']
+const OF_WRITES = ['causality', 'rewrites', 'cut-off-holders']
 const USUAL = Object.keys(WORKLOADS).filter(
   (name) =>
     ![
@@ -91,7 +96,7 @@ const USUAL = Object.keys(WORKLOADS).filter(
       'slow-member',
       'histories',
       'handovers',
-      'causality',
+      ...OF_WRITES,
       'effects',
       'stored',
       'quotas',
@@ -118,7 +123,7 @@ const GROUPS = {
     drawHistoryPlan,
     ['histories', 'jobs', 'singletons', 'locks', 'channels', 'limits'],
   ],
-  causality: [drawSmallPlan, ['causality']],
+  causality: [drawSmallPlan, OF_WRITES],
   stored: [drawStorePlan, ['stored']],
   quotas: [drawQuotaPlan, ['quotas']],
   'lost-commits': [drawLostCommits, ['stored']],

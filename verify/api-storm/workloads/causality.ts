@@ -150,9 +150,8 @@ function updates(world: World): Part {
       if (reader === undefined || world.plan.splitBrain !== undefined) return
       const kept = new Set(lists(reader).get('ids'))
       for (const call of calls) {
-        if ((call.value?.acked ?? 0) < 2 || mayBeLost(world, call, world.nowMs)) continue
+        if (call.value === undefined || mayEnd(world, call)) continue
         if (maySplit(world, undefined, call.atMs, world.nowMs)) continue
-        if (world.runs.some((run) => hasWarned(world, run, call.atMs, world.nowMs))) continue
         world.checkThat('update is kept', 'delivery', call, kept.has(call.id), 'is lost')
       }
     },
@@ -197,6 +196,12 @@ function checkRead(
     return
   const text = `is missing at ${reader.id} at ${Math.round(atMs)} ms`
   world.checkThat(check, 'order', write, isFresh, text)
+}
+
+/** Whether a write may be missing at the end. That of a member that was alone ends with it. */
+export function mayEnd(world: World, call: Call<unknown>): boolean {
+  const wasAlone = Object(call.value).acked === 1
+  return (wasAlone && call.run.stopMs < NEVER) || mayBeLost(world, call, world.nowMs)
 }
 
 /** A write is at two members, so it survives one kill. A wrong clock lets members refuse it. */
