@@ -14,7 +14,6 @@ import {
   type Settle,
   WaitGroup,
   wait,
-  waitAtMost,
 } from '../../../base/async/waiting.ts'
 import { type Budget, COST_BYTES } from '../../../base/budget.ts'
 import { throwIfAborted } from '../../../base/signals.ts'
@@ -36,6 +35,7 @@ import type { Voter } from '../voter/voter.ts'
 import { Attempt, type AttemptOptions, type AttemptParts } from './attempt.ts'
 import { type Call, titleOf } from './call.ts'
 import { CallWait } from './call-wait.ts'
+import { endClaim } from './claim-end.ts'
 import { EarlierHolders } from './earlier-holders.ts'
 import { HeldLeases, type LeaveLimits, leaving } from './held-leases.ts'
 import { BARRED, Lease } from './lease.ts'
@@ -44,7 +44,6 @@ import {
   delayOf,
   errorOf,
   type Miss,
-  storageError,
   timedOut,
   UNANSWERED,
   UNWRITTEN,
@@ -173,9 +172,7 @@ export class Leases implements AttemptParts {
     }
   }
 
-  /** A claim is a job without work. It is true only when a quorum and the storage have its end, since a crash must not free the key. */
   async #claim(wait: CallWait, ttlMs: Millis): Promise<boolean> {
-    const { clock } = this.host
     const { call } = wait
     const outcome = await new Attempt(this, wait, {
       withinMs: decideMs(call, ttlMs),
@@ -184,21 +181,7 @@ export class Leases implements AttemptParts {
     this.stalls.note(call, outcome)
     if (outcome.kind === 'lost') return false
     if (outcome.kind !== 'won') throw errorOf(call, outcome)
-    const { run } = outcome
-    const [endMs, safeUntilMs] = [clock.now() + ttlMs, run.bid.untilMs - LEASE_MS / 2]
-    const timeoutMs = safeUntilMs - clock.now()
-    const reported = run.finish(ttlMs, false)
-    const stored = run.stored(reported).catch((error) => (call.isScheduled ? reported : error))
-    const end = await waitAtMost(clock, { timeoutMs }, stored)
-    if (end !== true || this.pauses.ended !== undefined || clock.now() >= run.bid.untilMs) {
-      run.revoke()
-      const unstored = end instanceof Error && storageError(call, end, 'the key is free again')
-      throw this.pauses.ended ?? (unstored || errorOf(call, { kind: 'undecided' }))
-    }
-    // If this process was paused in between, another node may have the key now.
-    if (clock.now() < endMs) return true
-    const text = `${titleOf(call)}: its ttlMs of ${ttlMs} was over before the members had answered; use a longer one`
-    throw new HearsayError('HEARSAY_TIMEOUT', text)
+    return await endClaim(outcome.run, ttlMs, this.host.clock, this.pauses)
   }
 
   /** Resolves with the lease, or with the run that has begun instead. */
