@@ -65,7 +65,9 @@ describe.each([
     onTestFinished(() => count.mockRestore())
     let runs = 0
     const date = new Date(3_600_000)
-    await cluster.complete(runOnce(n1, 'billing', () => runs++)({ date, triggeredAt: date }))
+    await cluster.complete(
+      runOnce(n1, 'billing', (_tick: object) => runs++)({ date, triggeredAt: date }),
+    )
     expect(runs).toBe(1)
     expect(count).toHaveBeenCalledWith('writes', 'ends of jobs')
   })
