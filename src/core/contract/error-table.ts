@@ -286,7 +286,8 @@ export const errorTable = {
     next: 'Repair the disk or the database. The node stores its values again by itself.',
     reasons: {
       'no-storage': {
-        cause: 'No member has a usable folder or a store, so nothing was written, and no job has run.',
+        cause:
+          'No member has a usable folder or a store, so nothing was written, and no job has run.',
         next: 'Choose [where to keep the values](state/persistence.md).',
       },
     },
