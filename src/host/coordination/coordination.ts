@@ -265,7 +265,7 @@ export class Coordination implements Part {
   }
 
   get isIdle(): boolean {
-    return this.leases.size === 0 && this.#trustee.isIdle
+    return this.leases.size + this.leases.endingClaims === 0 && this.#trustee.isIdle
   }
 
   /** The work that is not finished; undefined if there is none. */

@@ -1,4 +1,5 @@
 // Jobs whose start meets `leave()`: none begins after that call, and another member gets its key.
+// A claim that has won by then stays won.
 
 import { expect, test } from 'vitest'
 import { jobHistory, runOnce } from '../../../src/adapters/once.ts'
@@ -51,8 +52,7 @@ async function race(ask: Ask, step: number, by: 'iteration' | 'time') {
   await cluster.run(1000)
   leave()
   await cluster.run(3000)
-  const again = () => begin(other)
-  return { cluster, starts, lines, other, again, [Symbol.asyncDispose]: () => cluster.close() }
+  return { cluster, starts, lines, other, [Symbol.asyncDispose]: () => cluster.close() }
 }
 
 const STEPS = [
@@ -77,14 +77,26 @@ test('a singleton never begins after leave(), and ends up on the member that sta
   }
 })
 
-test('claim is never true after leave(), and leaves its key free then', async () => {
-  const ask: Ask = async (node, job) => (await node.claim('report', DAY)) && job()
-  for (const [step, by] of STEPS) {
-    await using rig = await race(ask, step, by)
-    rig.again()
-    await rig.cluster.run(1000)
-    expect(rig.starts, `${by} ${step}`).toEqual([expect.stringMatching(/^n[12]$/)])
+test('of two claims exactly one is true, whenever leave() meets the first', async () => {
+  for (let leaveMs = 0; leaveMs <= 200; leaveMs += 20) {
+    await using cluster = await settled({ nodes: 3, delayMs: 20, options: { logger: false } })
+    const [leaver, other] = [cluster.node('n1'), cluster.node('n2')]
+    await cluster.complete(Promise.all(cluster.nodes.map((node) => node.claim(node.name, DAY))))
+    const first = leaver.claim('report', DAY).catch(() => false)
+    cluster.after(leaveMs, () => void leaver.leave())
+    await cluster.run(60)
+    const outcomes = await cluster.complete(Promise.all([first, other.claim('report', DAY)]))
+    expect(outcomes.toSorted(), `at ${leaveMs} ms`).toEqual([false, true])
   }
+})
+
+test('a claim that has not won at leave() rejects, and leaves its key free', async () => {
+  await using cluster = await settled({ nodes: 3, options: { logger: false } })
+  const claiming = cluster.node('n1').claim('report', DAY)
+  const outcome = claiming.catch(({ code }) => code)
+  await cluster.complete(cluster.node('n1').leave())
+  expect(await outcome).toBe('HEARSAY_LEFT')
+  expect(await cluster.complete(cluster.node('n2').claim('report', DAY))).toBe(true)
 })
 
 test.each([{}, { takeOver: false }, { noOverlap: true }])(

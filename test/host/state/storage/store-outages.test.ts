@@ -139,6 +139,20 @@ describe('beside a database in trouble', () => {
     expect(await msOf(cluster, calls)).toBeLessThan(200)
   })
 
+  test.each([1, 3])('leave() among %i resolves after a claim that has won', async (nodes) => {
+    const { cluster, store } = await stored(nodes)
+    await cluster.run(3000)
+    slowDown(cluster, store, 300)
+    const node = cluster.node('n1')
+    const outcomes: unknown[] = []
+    const note = (outcome: unknown) => outcomes.push(outcome)
+    node.claim('webhook', DAY).then(note, note)
+    await cluster.run(100)
+    expect(outcomes).toEqual([])
+    await cluster.complete(node.leave().then(() => note('left')))
+    expect(outcomes).toEqual([true, 'left'])
+  })
+
   test('a member logs that its calls have stopped waiting', async () => {
     const { cluster, store } = await stored(1)
     const lines: string[] = []

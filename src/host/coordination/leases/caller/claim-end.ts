@@ -1,15 +1,21 @@
 // Ends the run of a `claim` that has won its vote. A claim is a job without work. It is true only when a quorum and the
 // storage have its end, since a crash must not free the key. Invariant: a claim whose end is not confirmed takes it back.
+// Rivals give up at that end, so `leave()` waits for the outcome, and is no reason to take it back.
 
 import { HearsayError, type Millis } from '../../../../core/index.ts'
-import { type WaitGroup, waitAtMost } from '../../../base/async/waiting.ts'
+import { waitAtMost } from '../../../base/async/waiting.ts'
 import type { Clock } from '../../../base/clock.ts'
 import { LEASE_MS } from '../../hand-over/times.ts'
 import { titleOf } from './call.ts'
 import { errorOf, storageError } from './misses.ts'
 import type { Run } from './run.ts'
 
-export async function endClaim(run: Run, ttlMs: Millis, clock: Clock, pauses: WaitGroup) {
+export async function endClaim(
+  run: Run,
+  ttlMs: Millis,
+  clock: Clock,
+  whyEnded: () => Error | undefined,
+) {
   const { bid, call } = run
   const [endMs, timeoutMs] = [clock.now() + ttlMs, bid.untilMs - LEASE_MS / 2 - clock.now()]
   let failure: Error | undefined
@@ -20,9 +26,9 @@ export async function endClaim(run: Run, ttlMs: Millis, clock: Clock, pauses: Wa
     return false
   })
   const isConfirmed = (await waitAtMost(clock, { timeoutMs }, stored)) === true
-  if (!isConfirmed || pauses.ended !== undefined || clock.now() >= bid.untilMs) {
+  if (!isConfirmed || whyEnded() !== undefined || clock.now() >= bid.untilMs) {
     run.revoke()
-    throw pauses.ended ?? failure ?? errorOf(call, { kind: 'undecided' })
+    throw whyEnded() ?? failure ?? errorOf(call, { kind: 'undecided' })
   }
   // If this process was paused in between, another node may have the key now.
   if (clock.now() < endMs) return true

@@ -102,6 +102,8 @@ export class Leases implements AttemptParts {
   readonly voter: Voter
   readonly writes: EarlierWrites
   lostCount = 0
+  /** The calls of `claim` that have won, and wait until their end is confirmed. */
+  endingClaims = 0
   readonly #earlier: EarlierHolders
   readonly #allowsSplit: boolean
   readonly #isReady: () => boolean
@@ -111,6 +113,7 @@ export class Leases implements AttemptParts {
   readonly #awaitingTerm = new Set<() => void>()
   #firstAskedMs: Millis | undefined
   #iteration: Promise<void> | undefined
+  #isClosed = false
   #waitingCalls = 0
   /** When the first lock of this iteration of the event loop was called. */
   #firstLockMs: Millis | undefined
@@ -181,7 +184,14 @@ export class Leases implements AttemptParts {
     this.stalls.note(call, outcome)
     if (outcome.kind === 'lost') return false
     if (outcome.kind !== 'won') throw errorOf(call, outcome)
-    return await endClaim(outcome.run, ttlMs, this.host.clock, this.pauses)
+    // A scheduler starts no run after `leave()`, so its claim must become free again.
+    const whyEnded = () => (call.isScheduled || this.#isClosed ? this.pauses.ended : undefined)
+    this.endingClaims++
+    try {
+      return await endClaim(outcome.run, ttlMs, this.host.clock, whyEnded)
+    } finally {
+      this.endingClaims--
+    }
   }
 
   /** Resolves with the lease, or with the run that has begun instead. */
@@ -472,6 +482,7 @@ export class Leases implements AttemptParts {
 
   /** 4. Stops all timers, also without `leave()`. Jobs may go on, so the voters keep their keys. */
   close(error: Error): void {
+    this.#isClosed = true
     this.pauses.end(error)
     this.#lockPauses.end(error)
     for (const lease of this.held) lease.abortWithNode(error)
