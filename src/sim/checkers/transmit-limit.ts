@@ -1,8 +1,9 @@
 // S12, second part: a member sends each message about another member at most
 // retransmitMult · ⌈log10(n + 1)⌉ times, until the next change of that member's row. Messages that
 // answer a ping do not count: they tell the sender about itself or about a name. Its own leave intent
-// for Serf goes once more to each member. Encrypted clusters are skipped, because a checker has no
-// keys.
+// for Serf goes once more to each member. Among more than 32 members, joins along the tree and the
+// introduction of a newcomer are no gossip, and count for each receiver. Encrypted clusters are skipped,
+// because a checker has no keys.
 
 import type { Address, AddressKey, Config, Millis } from '../../core/index.ts'
 import { decodeSerfMessage, Keyring, type Message, PacketCodec } from '../../core/wire/index.ts'
@@ -12,6 +13,9 @@ import { PerObserver } from './per-observer.ts'
 
 /** First byte of hearsay's own messages, which go from one member to another and do not spread. */
 const OWN_MESSAGE = 0xe7
+/** The second byte of the head of a packet of joins. */
+const BATCH = 0x0f
+const GOSSIP_ROWS_MAX = 32
 
 interface Notes {
   config: Config | undefined
@@ -67,8 +71,15 @@ export class TransmitLimit implements Checker {
       return undefined
     // Messages before an ack were added as an answer to the ping.
     const answered = messages.findLastIndex(({ kind }) => kind === 'ack')
+    const [first] = messages
+    const isTree =
+      first?.kind === 'user' && first.payload[0] === OWN_MESSAGE && first.payload[1] === BATCH
     for (const message of messages.slice(answered + 1)) {
-      const problem = judge(notes, message, observation.to.key)
+      const isOwnRow = message.kind === 'alive' && message.node === notes.config?.name
+      // The row of the sender names it in each packet of the tree.
+      if (isTree && isOwnRow) continue
+      const isDirect = isTree || (isOwnRow && isLoneAlive && notes.rowsMost > GOSSIP_ROWS_MAX)
+      const problem = judge(notes, message, observation.to.key, isDirect)
       if (problem !== undefined) return problem
     }
     return undefined
@@ -112,7 +123,12 @@ function note(notes: Notes, { subject, from, to, row }: Transition): void {
   notes.copiesBySubject.delete(subject)
 }
 
-function judge(notes: Notes, message: Message, to: AddressKey): string | undefined {
+function judge(
+  notes: Notes,
+  message: Message,
+  to: AddressKey,
+  isDirect: boolean,
+): string | undefined {
   const limit = (notes.config?.retransmitMult ?? 0) * Math.ceil(Math.log10(notes.rowsMost + 1))
   if (message.kind === 'user') return judgePayload(notes, message.payload, limit, to)
   if (message.kind !== 'alive' && message.kind !== 'suspect' && message.kind !== 'dead') {
@@ -122,7 +138,7 @@ function judge(notes: Notes, message: Message, to: AddressKey): string | undefin
   if (isReminder || !isMember(notes, to)) return undefined
   const from =
     message.kind === 'alive' ? ` at ${message.addr}:${message.port}` : ` from ${message.from}`
-  const id = `${message.kind} ${message.node} ${message.incarnation}${from}`
+  const id = `${message.kind} ${message.node} ${message.incarnation}${from}${isDirect ? ` to ${to}` : ''}`
   const counts = notes.copiesBySubject.get(message.node) ?? new Map<string, number>()
   notes.copiesBySubject.set(message.node, counts)
   const copies = count(counts, id)
