@@ -25,12 +25,14 @@ const EARLY_MS = 50
 const KEYS_EACH_STEP = 4
 const FULL_TAGS = { k: 'x'.repeat(500) }
 const REASON = /runs another release/
+/** The rollback ends the leases of updated members, so a rolled back one may repeat their run. */
+const REPEATS_A_RUN = /cut off on another member, and runs again here/
 /** From the leave of the last old member to a lock at each of the others. */
 const RESUMED_MS = 10_000
 /** A slow machine can begin these, and a replacement shows as a split between two scrapes. Each needs five minutes to fire. */
 const MAY_BE_PENDING = ['LinkStuck', 'Overloaded', 'SlowMember', 'Split']
 /** These begin while calls wait for the end of the upgrade. */
-const OF_THE_WAIT = ['CouncilBlocked', 'NoQuorum']
+const OF_THE_WAIT = ['CouncilBlocked', 'JobMissed', 'NoQuorum']
 
 interface Work {
   readonly fromMs: number
@@ -82,6 +84,10 @@ const steps: Step[] = []
 const servers: Prometheus[] = []
 let resumedMs = Number.NaN
 
+const repeatedRuns = () =>
+  lives
+    .slice(2 * PLACES.length)
+    .flatMap(({ log }) => log.filter((line) => REPEATS_A_RUN.test(line)))
 const periodOf = (ms: number) => Math.floor((ms + EARLY_MS - START_MS) / PERIOD_MS)
 const historyAt = (place: number, job: string) =>
   deployment.at(place).ask<JobHistory>('history', job)
@@ -270,6 +276,7 @@ function testDoctorAndLog(): void {
       .filter((line) =>
         /: error: |: warn: .*(invalid|unfinished|cut off|more than once)/.test(line),
       )
+      .filter((line) => !repeatedRuns().includes(line))
     const thrown = expect.stringContaining('error: a scheduled job has thrown (job: invoices')
     expect(lines).toEqual([thrown, thrown])
   })
@@ -301,7 +308,8 @@ describeWith('prometheus', 'apt-get install prometheus', 'an upgrade and its rol
     const failing = new Set(places.map((place) => `${deployment.hostOf(place)}:3000`))
     for (const server of servers) {
       const firing = await server.alerts('firing')
-      expect(firing).toEqual(['JobFailed', 'LeaseLost'])
+      const isExplained = (alert: string) => alert === 'JobLost' && repeatedRuns().length > 0
+      expect(firing.filter((alert) => !isExplained(alert))).toEqual(['JobFailed', 'LeaseLost'])
       const alerts = await server.query('count_over_time(ALERTS{alertname="HearsayJobFailed"}[1h])')
       expect(new Set(alerts.map(({ instance }) => instance))).toEqual(failing)
       expect([...MAY_BE_PENDING, ...OF_THE_WAIT]).toEqual(

@@ -6,13 +6,13 @@ import { Coordination } from '../../../src/host/coordination/coordination.ts'
 import { ReleaseCheck } from '../../../src/host/coordination/council/release-check.ts'
 import { activityOf } from '../../../src/host/reports/activity/activity.ts'
 import { type SimCluster, simCluster } from '../../../src/testing/index.ts'
-import { type Run, recordedJob, seatsOf } from './rig.ts'
+import { loggerTo, type Run, recordedJob, seatsOf } from './rig.ts'
 
 const CAUSE = /old1.* runs another release of hearsay.*complete the upgrade/
 const DAY_MS = 86_400_000
 const isOld = (name: string) => name.startsWith('old')
 
-async function clusterOf(...names: string[]): Promise<SimCluster> {
+async function clusterOf(...names: string[]) {
   const { memberChanged } = Coordination.prototype
   const spy = vi.spyOn(Coordination.prototype, 'memberChanged').mockImplementation(function (
     this: Coordination,
@@ -24,9 +24,10 @@ async function clusterOf(...names: string[]): Promise<SimCluster> {
     memberChanged.call(this, { ...notice, member: shown })
   })
   onTestFinished(() => spy.mockRestore())
-  const cluster = await simCluster({ nodes: names, options: { logger: false } })
+  const warnings: string[] = []
+  const cluster = await simCluster({ nodes: names, options: { logger: loggerTo(warnings) } })
   await cluster.run(3000)
-  return cluster
+  return Object.assign(cluster, { warnings })
 }
 
 const lockAt = (cluster: SimCluster, name: string) =>
@@ -99,6 +100,7 @@ test.each([
     for (const key of ['early', 'late'])
       await cluster.complete(cluster.node(`${to}1`).once(key, job, { ttlMs: DAY_MS }))
     expect(job).not.toHaveBeenCalled()
+    expect(cluster.warnings.join()).not.toContain('unfinished')
     expect(await lockAt(cluster, `${to}1`)).toBeGreaterThan(token)
   },
 )

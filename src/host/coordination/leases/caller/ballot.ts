@@ -222,7 +222,8 @@ class Ballot implements Counter {
     const { council, host } = this.#parts
     const { minimum } = this.#round
     const needed = Math.floor((this.#term?.seats.length ?? 0) / 2) + 1
-    const reached = this.#stateByMember.size === 0 ? this.#members.length : this.#kept
+    const lacksSeats = this.#stateByMember.size === 0 && !council.isMixed
+    const reached = lacksSeats ? this.#members.length : this.#kept
     this.#end({ kind: 'too-few', reached, needed: Math.max(minimum, needed) })
     if (host.roster.names.size >= minimum || minimum <= 1) council.doubt()
   }
