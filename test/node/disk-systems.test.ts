@@ -77,7 +77,7 @@ test.runIf(HAS_FOLDER_SYNC)('an old folder goes only after the new names are syn
   const root = mkdtempSync(join(tmpdir(), 'hearsay-disk-'))
   onTestFinished(() => rmSync(root, { recursive: true }))
   const [old, group] = [mkdtempSync(join(root, 'old-')), join(root, 'group')]
-  const disk = new ProcessDisk(group, { label: '', path: '', packageName: '', keys: [] }, Date.now)
+  const disk = new ProcessDisk(group, { label: '', path: '', packageName: '', keys: [] }, () => 0)
   const steps: unknown[] = []
   vi.mocked(open).mockImplementation(async (path, ...words) =>
     Object.assign(await real.open(path, ...words), { sync: async () => void steps.push(path) }),
