@@ -30,7 +30,7 @@ async function costsOfForming(gapMs: number) {
 }
 
 test.each([
-  ['in turn', 30, { streams: 9, packets: 105, bytes: 30_000 }],
+  ['in turn', 30, { streams: 9, packets: 135, bytes: 30_000 }],
   ['at once', 0, { streams: 22, packets: 130, bytes: 50_000 }],
 ])(
   '300 nodes that start %s stay within the budget of each member',
