@@ -87,9 +87,9 @@ export class Coordination implements Part {
   #lifeline: Lifeline | undefined
 
   constructor(parts: CoordinationParts) {
-    const { clock, commands, config, hub, logger, machine, messenger, reader } = parts
+    const { clock, config, hub, machine, messenger, reader } = parts
     const selfName = config.name
-    const { activity, request, onRequest } = messenger
+    const { activity } = messenger
     const { paths } = parts.links
     const memberViews = () => machine.memberViews()
     const memberView = (name: string) => machine.memberView(name)
@@ -102,22 +102,7 @@ export class Coordination implements Part {
       providers: messenger.requests.providers,
       onChange: (members) => hub.emit({ kind: 'owners-change', atMs: reader.unixMs(), members }),
     })
-    const announce = (marks: string) => commands.tell({ kind: 'add-marks', marks })
-    this.tables = new Tables({
-      clock,
-      limits: parts.limits,
-      logger,
-      paths,
-      borrowLink: parts.links.borrow,
-      selfName,
-      ready: parts.joined,
-      request,
-      onRequest,
-      beginRequest: messenger.requests.begin,
-      tell: messenger.requests.tell,
-      processId: processIdOf(parts.runId, clock.seed()),
-      roster: new Roster({ clock, machine, selfName, announce }),
-    })
+    this.tables = makeTables(parts)
     const isCutOff = () => this.leases.council.isCutOff()
     this.counts = new Counts({ ...parts, tables: this.tables, isCutOff })
     const { inherit, leases } = makeLeases(this.tables.host, parts)
@@ -312,6 +297,29 @@ function makeShards(
     leaseMs: () => handlers.leaseMs ?? LEASE_MS,
   }
   return shards
+}
+
+function makeTables(parts: CoordinationParts): Tables {
+  const { clock, commands, config, logger, machine, messenger } = parts
+  const selfName = config.name
+  const { request, onRequest } = messenger
+  const { paths } = parts.links
+  const announce = (marks: string) => commands.tell({ kind: 'add-marks', marks })
+  return new Tables({
+    clock,
+    limits: parts.limits,
+    logger,
+    paths,
+    borrowLink: parts.links.borrow,
+    selfName,
+    ready: parts.joined,
+    request,
+    onRequest,
+    beginRequest: messenger.requests.begin,
+    tell: messenger.requests.tell,
+    processId: processIdOf(parts.runId, clock.seed()),
+    roster: new Roster({ clock, machine, selfName, announce }),
+  })
 }
 
 /** Builds the council, this node's voter, and the leases that stand on both. */

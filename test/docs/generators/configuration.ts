@@ -117,7 +117,7 @@ It holds the [automatic key](production/security.md#without-a-key), and the toke
 | Linux, macOS | \`$XDG_STATE_HOME/hearsay\`, by default \`~/.local/state/hearsay\` |
 | Windows | \`%LOCALAPPDATA%\\hearsay\` |
 
-Without a writable home, it is \`hearsay-UID\` in the folder for temporary files.
+A relative \`XDG_STATE_HOME\` is ignored. Without a writable home, it is \`hearsay-UID\` in the folder for temporary files, and a node warns about that.
 
 ### The token of the HTTP API
 

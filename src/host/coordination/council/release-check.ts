@@ -6,8 +6,7 @@
 //
 // Full tags do not show a version. This file asks such members, until each has answered or is gone.
 
-import { HEARSAY_VERSION, SHORT_VERSION } from '../../../core/contract/meta.ts'
-import { isLiving, type MemberView } from '../../../core/index.ts'
+import { HEARSAY_VERSION, isLiving, type MemberView, SHORT_VERSION } from '../../../core/index.ts'
 import type { Alarm, Clock } from '../../base/clock.ts'
 
 export const OWN_VERSION = Number(HEARSAY_VERSION)
