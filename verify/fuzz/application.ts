@@ -47,6 +47,8 @@ const RARE_REQUESTS = {
   'hearsay:stored-tags': { build: 'a', afterVersion: 0 },
   'hearsay:caught-up': '',
   'hearsay:founded': '',
+  'hearsay:current-until': '',
+  'hearsay:store-stand-in': '',
   'hearsay:blocks': '',
   'hearsay:subscribes': 'narrow',
   'hearsay:subscribed': '',

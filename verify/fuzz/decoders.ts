@@ -11,7 +11,7 @@ import { decodeOwnMessage } from '../../src/core/wire/own-messages.ts'
 import { decodeSerfMessage } from '../../src/core/wire/serf-messages.ts'
 import { decodeFilter, decodeKeyRequest, decodeRelay } from '../../src/core/wire/serf-queries.ts'
 import { decodeStateMessage } from '../../src/core/wire/state-messages.ts'
-import { decodeTableMessage } from '../../src/core/wire/table-messages.ts'
+import { decodeJoinsHead, decodeTableMessage } from '../../src/core/wire/table-messages.ts'
 import { decodeTags } from '../../src/core/wire/tags.ts'
 import { decodeTunnelHello } from '../../src/core/wire/tunnel-hello.ts'
 import { decodeWitnessMessage } from '../../src/core/wire/witness-messages.ts'
@@ -44,6 +44,7 @@ const DECODERS: Readonly<Record<string, readonly [kinds: string, decode: Decode]
   decodeKeyMessage: ['own', decodeKeyMessage],
   decodeGreeting: ['own', decodeGreeting],
   decodeStateMessage: ['own', decodeStateMessage],
+  decodeJoinsHead: ['own', decodeJoinsHead],
   decodeTableMessage: ['own', decodeTableMessage],
   decodeTunnelHello: ['own', decodeTunnelHello],
   decodeWitnessMessage: ['own', decodeWitnessMessage],

@@ -1,9 +1,10 @@
 // Samples of the messages that the small cluster of `cluster.ts` does not send in every run.
 
+import { encodeCaseReply, encodeCaseRequest } from '../../src/core/wire/case-messages.ts'
 import { encodeReceipt, encodeRequest, encodeSummary } from '../../src/core/wire/event-messages.ts'
 import { encodeMissing, type NodeState } from '../../src/core/wire/index.ts'
 import { encodeRelay } from '../../src/core/wire/serf-queries.ts'
-import { encodeTableMessage } from '../../src/core/wire/table-messages.ts'
+import { encodeJoinsHead, encodeTableMessage } from '../../src/core/wire/table-messages.ts'
 import { encodeWitnessMessage } from '../../src/core/wire/witness-messages.ts'
 import { encodeReferral } from '../../src/host/messaging/large-events/payload-requests.ts'
 import { encodeEnvelope, KIND } from '../../src/host/messaging/messages/envelope.ts'
@@ -27,6 +28,12 @@ const USER_MESSAGES = [
   encodeTableMessage({ kind: 'digest', checksums: [1, 2] }),
   encodeTableMessage({ kind: 'wanted', checksums: [1] }),
   encodeTableMessage({ kind: 'referral', member }),
+  encodeJoinsHead(1),
+  encodeCaseRequest({ id: 1, about: 'n1' }),
+  encodeCaseReply(
+    { id: 1, entries: [{ type: 1, ageMs: 5, by: 'n2', numbers: [1], names: ['n3'] }] },
+    1000,
+  ),
   encodeWitnessMessage({ kind: 'request', seqNo: 1, incarnation: 1, node: 'n1' }),
   encodeWitnessMessage({ kind: 'refused', seqNo: 1, incarnation: 1, node: 'n1' }),
   encodeSummary({ kind: 'summary', salt: 1, sums: new Uint8Array(256) }),

@@ -50,7 +50,12 @@ function readChecksums(reader: ByteReader): readonly number[] {
 /** The type of a batch of events. One without events has only its span, and heads a packet of joins. */
 export const BATCH_TYPE = 15
 const JOINS_HEAD_BYTES = 2 + 4 + FRAME_CRC_BYTES
-const HEAD_READERS: FrameReaders<number> = { [BATCH_TYPE]: (reader) => reader.u32() }
+
+interface JoinsHead {
+  readonly span: number
+}
+
+const HEAD_READERS: FrameReaders<JoinsHead> = { [BATCH_TYPE]: (reader) => ({ span: reader.u32() }) }
 
 export function encodeJoinsHead(span: number): Uint8Array {
   const writer = beginFrame(BATCH_TYPE)
@@ -58,8 +63,8 @@ export function encodeJoinsHead(span: number): Uint8Array {
   return endFrame(writer)
 }
 
-/** Returns the span; undefined for any other message. */
-export function decodeJoinsHead(payload: Uint8Array): number | undefined {
-  const span = payload.length === JOINS_HEAD_BYTES && decodeFrame(payload, HEAD_READERS)
-  return typeof span === 'number' ? span : undefined
+/** Returns undefined for any other message. */
+export function decodeJoinsHead(payload: Uint8Array): JoinsHead | undefined {
+  const head = payload.length === JOINS_HEAD_BYTES && decodeFrame(payload, HEAD_READERS)
+  return typeof head === 'object' ? head : undefined
 }

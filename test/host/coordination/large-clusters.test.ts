@@ -48,17 +48,6 @@ test('the roll call of 50 members keeps its links for only some seconds', async 
   expect(linksOf(cluster)[0]).toBeLessThan(35)
 })
 
-test('among many members, a rate limit on each sends no rumor', async () => {
-  await using cluster = await settled({ nodes: 20 })
-  await cluster.complete(Promise.all(cluster.nodes.map((node) => hit(node, node.name))))
-  await cluster.run(2000)
-  const incarnations = cluster
-    .node('n1')
-    .members()
-    .map(({ incarnation }) => incarnation)
-  expect(new Set(incarnations)).toEqual(new Set([1]))
-})
-
 test('a new cluster grants its first lock while further members keep joining', async () => {
   await using cluster = await simCluster({ nodes: 1, seed: 1, delayMs: 20 })
   let isGranted = false

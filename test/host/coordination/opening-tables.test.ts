@@ -9,7 +9,7 @@ import { simCluster } from '../../../src/testing/index.ts'
 const hit = (node: Node, key: string) =>
   SharedCounts.of(node).apply({ key, how: 'add', hits: 1, windowMs: 600_000 })
 
-test('members that open their rate limits one after another cause one rumor each', async () => {
+test('many members that open their rate limits one after another cause no rumor', async () => {
   await using cluster = await simCluster({ nodes: 18, seed: 1 })
   await cluster.run(5000)
   const incarnations = () =>
@@ -23,7 +23,7 @@ test('members that open their rate limits one after another cause one rumor each
     await cluster.run(50)
   }
   await cluster.run(15_000)
-  expect(Math.max(...incarnations().map((now, at) => now - (before[at] ?? 0)))).toBe(1)
+  expect(Math.max(...incarnations().map((now, at) => now - (before[at] ?? 0)))).toBe(0)
 })
 
 test('a member that restarts just after it lacked the table shares the counts later', async () => {

@@ -21,7 +21,7 @@ const EARLY_MAX = 128
 /** Returns false for any other packet. */
 export function takeJoinPacket(parts: Parts, from: Address, messages: readonly Message[]): boolean {
   const [head] = messages
-  const span = head?.kind === 'user' ? decodeJoinsHead(head.payload) : undefined
+  const span = head?.kind === 'user' ? decodeJoinsHead(head.payload)?.span : undefined
   if (span === undefined) return false
   const rows = messages.filter((message) => message.kind === 'alive')
   const packet = { from, span, rows, atMs: parts.now }

@@ -58,6 +58,8 @@ test.each(['n1', 'n2'])(
 
 test('a request that found no connection is unserved, and one that was written may have arrived', async () => {
   await using cluster = await serving({}, 20)
+  // The connections of the start close after a minute.
+  await cluster.run(70_000)
   const caller = cluster.node('n17')
   const ask = (to: string) => outcomeOf(caller.request(to, 'edit', '0', { timeoutMs: 500 }))
   await cluster.complete(ask('n16'))

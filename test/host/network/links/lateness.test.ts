@@ -15,7 +15,7 @@ async function rig(delayMs = 1) {
   const ask = (name = 'hearsay:echo') => node.request('n2', name).catch(() => {})
   const paths = tablesOf(node).host.paths as Paths
   // Only the samples of this test count, and not those from the founding of the council.
-  await cluster.run(3000)
+  await cluster.run(10_000)
   paths.lateness.roundTrips.forget('n2')
   let roundTripMs = Number.POSITIVE_INFINITY
   for (let i = 0; i < 10; i++) {
