@@ -185,7 +185,7 @@ export class Shard {
         votes = -1
       } else if (this.#state === 'closed') break
       else if (pauses.ended !== undefined && this.#tenure === undefined)
-        for (const call of this.#takeWaiting(request?.name)) call.fail(pauses.ended)
+        for (const call of this.#takeWaiting(request?.name)) call.giveUp(pauses.ended)
       else if (!this.#yieldTo(outcome, request?.name, votes, skipped))
         await pauses.pause(backOffMs(votes, PAUSE_MS_MIN, PAUSE_MS_MAX), bid.call).catch(() => {})
     }

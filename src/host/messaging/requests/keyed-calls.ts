@@ -203,7 +203,9 @@ export class KeyedCall implements Expiring {
     back.send(encodeEnvelope({ kind: KIND.moved, number, payload }), UNAWAITED, 'control')
   }
 
-  fail(error: unknown): void {
+  /** This node has begun to leave. The request of another member goes on to the next owner. */
+  giveUp(error: unknown): void {
+    if (!this.isOwn) return this.turnAway(DECLINED)
     this.#endWait()
     this.#calls.parts.handlers.fail(this.#asked, failureOf(error))
   }

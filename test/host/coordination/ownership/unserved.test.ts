@@ -131,3 +131,14 @@ test('onRequest refuses a wrong leaseMs, and types ownership as present only wit
     inTurn: true,
   })
 })
+
+test('a request that waits for the lease of a member that begins to leave goes to the next owner', async () => {
+  const outcomes = new Set<string>()
+  for (let afterMs = 0; afterMs < 3; afterMs += 0.25) {
+    await using cluster = await serving({}, 2)
+    const edits = KEYS.map((key) => outcomeOf(cluster.node('n2').request({ key }, 'edit', '0')))
+    cluster.after(afterMs, () => void cluster.node('n1').leave())
+    for (const outcome of await cluster.complete(Promise.all(edits))) outcomes.add(outcome)
+  }
+  expect(outcomes).toEqual(new Set(['saved']))
+})
