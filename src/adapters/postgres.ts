@@ -7,7 +7,7 @@ import { configError } from '../host/base/texts.ts'
 import { Connection, type PoolParts, type Query } from './postgres/connection.ts'
 import { append, begin, has, read } from './postgres/logs.ts'
 import { post, posts } from './postgres/posts.ts'
-import { withTable } from './postgres/table.ts'
+import { explainLogin, withTable } from './postgres/table.ts'
 
 export type { StateStore } from '../host/api/store-api.ts'
 
@@ -41,7 +41,7 @@ export function postgresStore(pool: PostgresPool): StateStore {
 
   const connection = new Connection(pool)
   const call = <T>(signal: AbortSignal | undefined, work: (query: Query) => Promise<T>) =>
-    connection.use(signal, (query) => withTable(query, () => work(query)))
+    connection.use(signal, (query) => withTable(query, () => work(query))).catch(explainLogin)
   return {
     read: (label, except, signal) => call(signal, (query) => read(query, label, except)),
     begin: (label, log, merged, signal) =>

@@ -186,6 +186,19 @@ describe('a role', () => {
     return error.message.slice(error.message.indexOf('CREATE'))
   }
 
+  test.each([{ user: 'unknown' }, { database: 'unknown' }])(
+    'whose login is refused, with %o, cannot start beside a running member',
+    async (settings) => {
+      const { newPool } = await newDatabase()
+      const first = await start(newPool())
+      const started = start(newPool(settings), {
+        name: 'second',
+        join: first.members()[0]?.address ?? '',
+      })
+      await expect(started).rejects.toMatchObject({ code: 'HEARSAY_DATA_DIR', reason: 'denied' })
+    },
+  )
+
   test('without rights gets statements that are enough', async () => {
     const { poolOfRole, sql } = await withRole()
     await sql(await statementsOf(start(poolOfRole())))

@@ -20,6 +20,8 @@ const WHO = `SELECT quote_ident(current_user) AS role, quote_ident(current_datab
 export const UNDEFINED_TABLE = '42P01'
 const UNDEFINED_SCHEMA = '3F000'
 const DENIED = '42501'
+/** The server knows no such role or database, or the password is wrong. No further try cures that. */
+const LOGIN_REFUSED = ['28000', '28P01', '3D000']
 /** Another process has created it at the same moment. */
 const CREATED_MEANWHILE = ['23505', '42P06', '42P07', '42710']
 
@@ -34,6 +36,13 @@ export async function withTable<T>(query: Query, work: () => Promise<T>): Promis
   } catch (error) {
     throw codeOf(error) === DENIED ? await refusal(query, error) : error
   }
+}
+
+/** Gives a refused login the reason of a missing right, so that it fails a start and stops a deployment. */
+export function explainLogin(error: unknown): never {
+  if (!LOGIN_REFUSED.includes(codeOf(error))) throw error
+  const text = `the database refuses the login of state.store (${messageOf(error)}); check the user, password and database of the pool`
+  throw new HearsayError('HEARSAY_DATA_DIR', text, { reason: 'denied' })
 }
 
 /** To create a schema takes a right on the database, even if it exists. So a role that owns only the schema must not try. */

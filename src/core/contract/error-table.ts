@@ -264,8 +264,8 @@ export const errorTable = {
         next: 'Give each cluster its own label, or [pass the state to the new key](state/postgresql.md#labels-and-keys).',
       },
       denied: {
-        cause: 'The role of the store lacks a right in the database.',
-        next: 'Let an administrator run the statements in the message.',
+        cause: 'The database refuses the login of the store, or its role lacks a right.',
+        next: 'Correct the settings of the pool, or let an administrator run the statements in the message.',
       },
       damaged: {
         cause: 'A part of `hearsay.state` is unreadable, and no other member has its values.',
