@@ -219,6 +219,7 @@ function stateOf(
   return new StateOfNode({
     ...new StateCommands({ ...parts, storage, peerNames }),
     mayVouch: () => storage.isComplete,
+    hasStore: parts.state?.store !== undefined,
     ...{
       aloneAfterMs,
       clock,

@@ -4,7 +4,8 @@
 // Invariant: a member vouches only once it has caught up itself, and it says so before the comparison
 // begins. If none vouches, the search ends after a comparison with all members: that is a cluster that
 // starts. A blocked member may be the only one with the values, so it keeps such a search open. One that
-// cannot be reached does not stop a majority, nor any start after `aloneAfterMs`.
+// cannot be reached does not stop a majority, nor any start after `aloneAfterMs`. Nor do members that
+// have left stop a start that reads their store next.
 //
 // Among many members, they take turns at that comparison, in the order of their names. Each keeps asking one
 // that comes before it, so the result of the first reaches all.
@@ -12,6 +13,7 @@
 import {
   type Address,
   HearsayError,
+  MARK,
   type MemberView,
   type Millis,
   Random,
@@ -37,6 +39,7 @@ export interface VouchingParts extends Pick<NodeMessages, 'request' | 'onRequest
   readonly isBlocked: (address: Address) => Promise<boolean>
   /** False while this node may lack values from its storage. */
   readonly mayVouch: () => boolean
+  readonly hasStore: boolean
   /** Whether a large transfer of state to this node is under way. */
   readonly isFetching: () => boolean
   /** Resolves with whether this node has caught up in time: with this member, or else with all. */
@@ -202,6 +205,12 @@ export class Search {
     return answer === undefined ? view?.status === 'dead' && !view.hasCrashed : answer === 'yes'
   }
 
+  /** Such a member has stored its values in its leave, and has no folder that may hold more. */
+  readonly #hasLeftToStore = ([name]: Named): boolean => {
+    const { marks = '', status } = this.#parts.memberView(name) ?? {}
+    return this.#parts.hasStore && status === 'left' && marks.includes(MARK.hasStore)
+  }
+
   #isSought(): boolean {
     return this.#parts.mayBeSought() || this.#living().some(([, one]) => one.answer === 'sought')
   }
@@ -304,7 +313,8 @@ export class Search {
     const areNeeded =
       missed.length > this.#living().length || missed.some(([, { answer }]) => answer === 'yes')
     const isStarting = caughtUpMs() === Number.POSITIVE_INFINITY
-    if (areNeeded && !(isStarting && hasWaitedEnough())) return false
+    const mayGoOn = isStarting && (hasWaitedEnough() || missed.every(this.#hasLeftToStore))
+    if (areNeeded && !mayGoOn) return false
     const checks = missed
       .flatMap(([name]) => memberView(name) ?? [])
       .map((one) => isBlocked(one.address))

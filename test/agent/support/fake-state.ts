@@ -85,6 +85,7 @@ export class FakeState {
       mayBeSought: () => false,
       hasWaitedEnough: () => false,
       mayVouch: () => true,
+      hasStore: false,
       caughtUpMs: () => 0,
       isBlocked: async () => false,
       gate: { checkRead: () => {}, isOpen: true, pass: (_, waiting, call) => call(waiting) },

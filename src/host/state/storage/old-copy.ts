@@ -9,7 +9,7 @@
 //
 // Invariant: a copy that is not merged stays on the disk.
 
-import { copyIdOf, DAY_MS, KEPT_DAYS, type Millis } from '../../../core/index.ts'
+import { copyIdOf, DAY_MS, KEPT_DAYS, type KeptCopy, type Millis } from '../../../core/index.ts'
 import type { NodeMessages } from '../../api/messages-api.ts'
 import { pause } from '../../base/async/waiting.ts'
 import { reasonOf } from '../../network/links/errors.ts'
@@ -29,7 +29,13 @@ const AGAIN_MS = 250
 const LEFT_OUT =
   'this folder is older than the memory of deletions in the cluster, which has gone on without it, so its shared values are left out; hearsay data backup --data-dir can save them, and the folder may be deleted'
 
-const wallMsOf = ({ clock }: StorageParts) => clock.now() + clock.wallOffset()
+export const wallMsOf = ({ clock }: StorageParts) => clock.now() + clock.wallOffset()
+
+/** Whether this node still holds each feed that has entries in a copy. It then knows which of them are deleted. */
+export function knowsFeeds({ machine }: StorageParts, copies: readonly KeptCopy[]): boolean {
+  const held = new Set(machine.state.copies().map(copyIdOf))
+  return copies.every((copy) => copy.entries.length === 0 || held.has(copyIdOf(copy)))
+}
 
 /** `storedMs` gives the time of the stored state from which this node has started; undefined if there was none. */
 export function answerOldCopies(parts: OldCopyParts, storedMs: () => Millis | undefined): void {
@@ -73,7 +79,7 @@ export class OldCopy {
   /** Merges the copy or leaves it out, once this node has caught up. Undefined if that is done at once. */
   settle(): Promise<void> | undefined {
     if (this.#asking !== undefined) return this.#asking.then(() => this.settle())
-    if (!this.#isOvertaken || this.#isKnown()) this.#merge()
+    if (!this.#isOvertaken || knowsFeeds(this.#parts, this.#file?.copies ?? [])) this.#merge()
     else this.#parts.logger.warn({ folder: this.#state.folder }, LEFT_OUT)
     this.#file = undefined
     return undefined
@@ -85,12 +91,6 @@ export class OldCopy {
 
   get #isOvertaken(): boolean {
     return this.latestMs > this.#state.currentMs + 2 * NOTE_EVERY_MS
-  }
-
-  #isKnown(): boolean {
-    const held = new Set(this.#parts.machine.state.copies().map(copyIdOf))
-    const { copies = [] } = this.#file ?? {}
-    return copies.every((copy) => copy.entries.length === 0 || held.has(copyIdOf(copy)))
   }
 
   #merge(): void {

@@ -3,10 +3,15 @@
 // Several members may write at once, as in a partition, each into a log of its own. Invariant: a log is deleted only after
 // the beginning of one whose writer has merged it, and only if it has not grown since. So no writer needs a lock.
 // A part is added only to a log that has all earlier ones. So each write notices a lost commit, and a snapshot repairs it.
+//
+// Each part ends with its time. A restored log that is older than the memory of deletions stays unmerged, as an old folder
+// does (old-copy.ts). Its age counts from now at a running member, and from the latest log at the first one.
 
 import { BACK_OFF_MS_MAX, BACK_OFF_MS_MIN, backOffMs } from '../../../core/base/back-off.ts'
 import {
+  concat,
   type DiskJob,
+  encodeRecord,
   HearsayError,
   holdsAll,
   type Millis,
@@ -16,11 +21,14 @@ import {
 import type { LogEnd, StoredLog } from '../../api/store-api.ts'
 import { show } from '../../base/texts.ts'
 import type { Disk } from './disk.ts'
+import { knowsFeeds, OLD_MS, wallMsOf } from './old-copy.ts'
 import { absorb, type StorageParts, sharedBook } from './storage.ts'
 import type { StoreCalls } from './store-calls.ts'
 
 /** The pause between two probes is this share of the outage so far. A single member refuses writes during that pause. */
 const PAUSE_SHARE = 1 / 60
+const LEFT_OUT =
+  'this log in state.store is older than the memory of deletions in the cluster, so its shared values are left out; to return to a backup, stop all members before you restore it; otherwise delete the rows of this log'
 
 interface Outage {
   readonly sinceMs: Millis
@@ -56,7 +64,7 @@ export class StoreDisk implements Disk {
 
   /** Merges the logs of all other writers into this node. Resolves with the error for a log that cannot be read. */
   async load(): Promise<HearsayError | undefined> {
-    return await this.#merge((await this.#calls.read(this.#own?.id)).logs)
+    return await this.#merge((await this.#calls.read(this.#own?.id)).logs, wallMsOf(this.#parts))
   }
 
   /** The same for a node that has no other source. It cannot know whether state under other keys is its own. */
@@ -93,7 +101,9 @@ export class StoreDisk implements Disk {
     if (!this.#isFresh && !this.#yields) await this.load()
   }
 
-  async #run({ kind, bytes }: DiskJob): Promise<void> {
+  async #run({ kind, bytes: records }: DiskJob): Promise<void> {
+    const ceilingMs = Math.max(0, Math.floor(wallMsOf(this.#parts)))
+    const bytes = concat(records, encodeRecord({ record: 'clock', ceilingMs }))
     const own = this.#own
     this.#own = undefined
     this.#isFresh = false
@@ -121,19 +131,25 @@ export class StoreDisk implements Disk {
     throw error
   }
 
-  async #merge(logs: readonly StoredLog[]): Promise<HearsayError | undefined> {
-    const { clock } = this.#parts
+  async #merge(logs: readonly StoredLog[], currentMs?: Millis): Promise<HearsayError | undefined> {
+    const parts = this.#parts
     const merged: LogEnd[] = []
     const unreadable: StoredLog[] = []
-    for (const log of logs) {
-      const { id, parts, bytes } = log
-      const found = recover(bytes)
+    const sound = logs.flatMap((log) => {
+      const found = recover(log.bytes)
       if (found.kind !== 'sound' || found.lostBytes > 0) unreadable.push(log)
-      else {
-        const rows = found.rows.at(clock.now() + clock.wallOffset())
-        const onMerged = () => merged.push({ id, parts })
-        await absorb(this.#parts, { copies: found.book.copies, rows, onMerged })
-      }
+      else return [{ ...found, end: { id: log.id, parts: log.parts }, atMs: found.book.ceilingMs }]
+      return []
+    })
+    sound.sort((one, other) => other.atMs - one.atMs)
+    const oldMs = Math.min(wallMsOf(parts), currentMs ?? sound[0]?.atMs ?? 0) - OLD_MS
+    for (const { atMs, book, end, rows: latest } of sound) {
+      const [{ copies }, rows] = [book, latest.at(wallMsOf(parts))]
+      // A log without a time has the time 0, and may be recent.
+      if (atMs > 0 && atMs < oldMs && !knowsFeeds(parts, copies)) {
+        parts.logger.warn({ log: end.id }, LEFT_OUT)
+        parts.rows.restore(rows)
+      } else await absorb(parts, { copies, rows, onMerged: () => merged.push(end) })
     }
     this.#merged = merged
     this.#isFresh = true

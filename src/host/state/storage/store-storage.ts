@@ -33,6 +33,7 @@ import { StoreWriters } from './store-writers.ts'
 
 const REQUEST = 'hearsay:store'
 const ROWS_MAX = 2000
+const REPEATS_MAX = ROWS_MAX / 2
 /** A writer that gives no answer in this time may have been replaced. */
 const ASK_MS = 2000
 /** How long a call looks for a writer that answers. */
@@ -165,9 +166,14 @@ export class StoreStorage implements Storage {
 
   memberSeen(member: MemberView): void {
     this.#posts.memberSeen(member)
+    const isWriterLost = this.#writers.isLost(member)
     // A leaving node becomes the writer only for changes of its own.
     if (this.#writers.note(member) && this.isComplete && !this.#isLeaving)
       this.#election.by(this.#parts.clock.now() + PAUSE_MS_MIN)
+    // That writer can no longer notice lost commits, and the snapshot of the next one has only its own rows.
+    if (!isWriterLost || this.#writers.first === this.#parts.config.name) return
+    this.#parts.rows.repeatAll()
+    this.#planRows()
   }
 
   /** Begins or ends the log of this node. Returns it. */
@@ -261,6 +267,7 @@ export class StoreStorage implements Storage {
   }
 
   #planRows(): void {
+    this.#parts.rows.fillUp(REPEATS_MAX)
     if (this.isComplete && this.#parts.rows.hasChanges) this.#flushes.plan()
   }
 

@@ -12,6 +12,8 @@ const [LEAF, LEFT] = [2 ** 33, 2 ** 34]
 export class StoreWriters {
   readonly #selfName: string
   readonly #rankByName = new Map<string, number>()
+  /** Members that were the writer until they were suspected. */
+  readonly #suspected = new Set<string>()
   #byRank: string
   #standIn: string | undefined
 
@@ -35,6 +37,15 @@ export class StoreWriters {
 
   set standIn(name: string | undefined) {
     this.#standIn = name !== undefined && this.#rankByName.has(name) ? name : undefined
+  }
+
+  /** Whether this news shows that a writer has ended without a leave. It must come before `note`. */
+  isLost({ marks = '', name, status }: MemberView): boolean {
+    const hasWritten = this.#suspected.delete(name) || name === this.first
+    if (!hasWritten || name === this.#selfName) return false
+    if (status === 'suspect') this.#suspected.add(name)
+    // A new process under its name has no mark yet.
+    return status === 'dead' || (status === 'alive' && !marks.includes(MARK.hasStore))
   }
 
   /** Returns whether the choice may have changed. */

@@ -38,6 +38,8 @@ interface StorageRules {
 /** While the store is down, expired rows are dropped whenever so many more have changed. */
 const PURGE_EVERY = 100_000
 
+const keyOf = ({ name }: { name: string }, { key }: StoredRow) => `${name} ${key}`
+
 export class StoredRows {
   /** Set while changes are wanted. Called for the first one after each `take`. */
   onChange: (() => void) | undefined
@@ -49,6 +51,8 @@ export class StoredRows {
   readonly #clock: Clock
   readonly #tableByName = new Map<string, RowTable<StoredRow>>()
   readonly #changeByKey = new Map<string, Change>()
+  /** Rows that must be stored again, although they have not changed. */
+  readonly #repeatByKey = new Map<string, Change>()
   #isRestoring = false
 
   constructor(clock: Clock) {
@@ -72,7 +76,9 @@ export class StoredRows {
     this.#tableByName.set(table.name, table)
     return (row) => {
       if (this.onChange === undefined || this.#isRestoring) return
-      const { size } = this.#changeByKey.set(`${table.name} ${row.key}`, [table, row])
+      const key = keyOf(table, row)
+      this.#repeatByKey.delete(key)
+      const { size } = this.#changeByKey.set(key, [table, row])
       if (size === 1) this.onChange()
       if (size % PURGE_EVERY === 0) this.#purge()
     }
@@ -110,8 +116,24 @@ export class StoredRows {
   /** For changes that could not be stored. A later change of the same row stays. */
   putBack(changes: readonly Change[]): void {
     for (const change of changes) {
-      const key = `${change[0].name} ${change[1].key}`
+      const key = keyOf(...change)
       if (!this.#changeByKey.has(key)) this.#changeByKey.set(key, change)
+    }
+  }
+
+  /** Plans to store all rows again. `fillUp` passes them on in batches, so that no caller waits behind all of them. */
+  repeatAll(): void {
+    for (const table of this.#tableByName.values())
+      for (const row of table.all(this.#clock.now()))
+        this.#repeatByKey.set(keyOf(table, row), [table, row])
+  }
+
+  /** Makes changes of repeated rows, until there are so many changes. */
+  fillUp(count: number): void {
+    for (const [key, change] of this.#repeatByKey) {
+      if (this.#changeByKey.size >= count) break
+      this.#repeatByKey.delete(key)
+      this.putBack([change])
     }
   }
 
