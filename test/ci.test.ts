@@ -50,7 +50,7 @@ for word; do
 done
 case "$*" in *"$FAILING"*) exit 1; esac`
 const PRESENT =
-  'serf prometheus-alertmanager promtool redis-server ip chromium nft go renice wine ld git initdb'
+  'serf prometheus-alertmanager promtool redis-server ip chromium nft go renice wine ld git initdb pgbouncer debootstrap'
 
 /** Runs a copy of the script, with stand-ins for npm and for the programs that it would install. */
 function runList(words: readonly string[], failing = 'no step') {
