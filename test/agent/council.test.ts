@@ -186,3 +186,11 @@ test.each([
   await remove(context as unknown as CommandContext)
   expect(lines).toEqual([`would remove n1, which is ${status}`])
 })
+
+test('doctor finds the seeds of a virtual node in its cluster, and asks no name server', async () => {
+  await using cluster = await simCluster({ nodes: 2, options })
+  const findings = await doctorOn(cluster, 'n1', ['n2'])
+  expect(findings.filter(({ check }) => check === 'dns')).toMatchObject([
+    { severity: 'ok', message: 'n2 resolves to 10.0.0.2' },
+  ])
+})

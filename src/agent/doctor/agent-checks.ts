@@ -5,6 +5,7 @@ import { isLoopbackHost } from '../../core/base/address.ts'
 import { announcesLeaf, HearsayError } from '../../core/index.ts'
 import type { Member } from '../../host/api/event-api.ts'
 import type { Node } from '../../host/api/node-api.ts'
+import { ownResolverOf } from '../../host/members/resolver.ts'
 import { seedResolver } from '../../node/resolve.ts'
 import { FUNCTION_SEED } from '../../node/seed-function.ts'
 import { surveyOf } from '../activity/survey.ts'
@@ -48,7 +49,7 @@ export async function checkAgent(agent: AgentToCheck): Promise<readonly Finding[
     dialSome(node, inner.slice(0, DIALLED_MAX)),
     compareViews(node),
     members.length > 1 ? checkReady(node) : [],
-    resolveSeeds(agent.seeds),
+    resolveSeeds(node, agent.seeds),
     others.length === 0 ? joinSeeds(node, listOf(agent.seeds)) : [],
   ])
   const findings = checkSurvey(await surveyed, node, [...checkFacts(facts), ...asked.flat()])
@@ -159,6 +160,7 @@ function namesFinding(
 
 /** Resolves each name among the seeds with the resolver that the agent joins with. */
 async function resolveSeeds(
+  node: Node,
   seeds: string | readonly string[] | undefined,
 ): Promise<readonly Finding[]> {
   const names = listOf(seeds).filter(
@@ -166,7 +168,7 @@ async function resolveSeeds(
   )
   if (names.length === 0) return []
   const over = new AbortController()
-  const resolve = seedResolver({ ipv6: true, timeoutMs: DNS_MS })
+  const resolve = ownResolverOf(node) ?? seedResolver({ ipv6: true, timeoutMs: DNS_MS })
   const { targets, failures } = await resolve(names, { signal: over.signal })
   over.abort()
   if (names.length > NAMES_SHOWN) return [namesFinding(names, failures)]

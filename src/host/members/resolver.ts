@@ -2,6 +2,7 @@
 // it; `seed-joiner.ts` calls it again and again.
 
 import type { JoinTarget } from '../../core/index.ts'
+import { ofNode, partOf, VALUES, type Values } from '../base/copies.ts'
 
 export interface Resolved {
   readonly targets: readonly JoinTarget[]
@@ -36,3 +37,14 @@ export interface ResolveOptions {
  * received before.
  */
 export type ResolveSeeds = (seeds: readonly string[], options?: ResolveOptions) => Promise<Resolved>
+
+const OWN_RESOLVER = 'own resolver of seeds'
+
+/** Notes that the seeds of a node are no names of the DNS, as in a virtual cluster. */
+export function setOwnResolver(node: object, resolve: ResolveSeeds): void {
+  ofNode(node, OWN_RESOLVER, () => resolve)
+}
+
+export function ownResolverOf(node: object): ResolveSeeds | undefined {
+  return partOf<Values>(node, VALUES)?.get(OWN_RESOLVER) as ResolveSeeds | undefined
+}

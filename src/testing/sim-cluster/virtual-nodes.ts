@@ -21,7 +21,7 @@ import {
   startNode,
 } from '../../host/index.ts'
 import { LEAVE_TIMEOUT_MS } from '../../host/leaving.ts'
-import type { Resolved } from '../../host/members/resolver.ts'
+import { type Resolved, setOwnResolver } from '../../host/members/resolver.ts'
 import { type Network, toyCipher } from '../../sim/network/index.ts'
 import type { ClusterLog } from './cluster-log.ts'
 import { Machines } from './machines.ts'
@@ -110,6 +110,7 @@ export class VirtualNodes {
       transport: process.transport,
       remains: own.livesOn ? () => ({ clock: process.clock, dialler: process.dialler }) : undefined,
     })
+    setOwnResolver(node, this.#resolve)
     const entry: NodeEntry = {
       name,
       address,

@@ -96,7 +96,7 @@ export async function runSteps({ cluster }: Stage, { step }: Play, from: number,
 const CALM = { lag: { p99Ms: 1, maxMs: 1 }, isEncrypted: true, isExposed: true, label: 'shop' }
 
 /** Leaves out the check `tcp`, since a virtual node joins by name only. */
-export async function doctorOn(cluster: SimCluster, name = 'n1') {
-  const checking = checkAgent({ ...CALM, node: cluster.node(name), seeds: undefined })
+export async function doctorOn(cluster: SimCluster, name = 'n1', seeds?: readonly string[]) {
+  const checking = checkAgent({ ...CALM, node: cluster.node(name), seeds })
   return (await cluster.complete(checking)).filter(({ check }) => check !== 'tcp')
 }
