@@ -33,8 +33,8 @@ import { checkNames, checkOptions } from './base/option-names.ts'
 import { payloadBytes } from './base/payload.ts'
 import { isInternal, isInternalUse, reservedError } from './base/reserved-names.ts'
 import { plainConfig } from './config-view.ts'
+import { type CoordinationHost, HOST } from './coordination/base/host.ts'
 import { COUNTS, type Counts } from './coordination/counts/counts.ts'
-import { TABLES, type Tables } from './coordination/hand-over/tables.ts'
 import { OPEN_RUNS, type OpenRuns } from './coordination/schedules/open-runs.ts'
 import { joinOnce } from './members/join-call.ts'
 import { keysOf } from './members/keys/keys.ts'
@@ -102,7 +102,7 @@ class Hearsay implements Node {
   readonly [ITSELF] = (): this => this
   readonly [HANDLE] = { node: this[ITSELF] }
   readonly [VALUES]: Values = new Map()
-  readonly [TABLES]: Tables
+  readonly [HOST]: CoordinationHost
   readonly [COUNTS]: Counts
   readonly [OPEN_RUNS]: OpenRuns
   readonly [STORED_TAGS]: StoredTags
@@ -149,7 +149,7 @@ class Hearsay implements Node {
     this.ping = new CallTable(limits, 'ping').counted(ping)
     this.views = new CallTable(limits, 'views').counted(views)
     this.coverage = new CallTable(limits, 'coverage').counted(coverage)
-    const { holders, ownership, locks, once, singletons, tables } = parts.coordination
+    const { holders, ownership, locks, once, singletons, host } = parts.coordination
     this.owner = (key, filter) => {
       parts.gate.checkRead('owner')
       return ownership.owner(key, filter)
@@ -166,7 +166,7 @@ class Hearsay implements Node {
     this.acquire = locks.acquire
     this.holder = new CallTable(limits, 'holder').counted(holders.holder)
     this[REPORT_ERROR] = (error, subject) => hub.countError(error, subject)
-    this[TABLES] = tables
+    this[HOST] = host
     this[COUNTS] = parts.coordination.counts
     this[OPEN_RUNS] = parts.coordination.openRuns
     this[STORED_TAGS] = parts.storedTags

@@ -3,7 +3,7 @@
 import { expect, test, vi } from 'vitest'
 import { SharedCounts } from '../../src/adapters/limits/shared-counts.ts'
 import { Rendezvous } from '../../src/host/base/rendezvous.ts'
-import { tablesOf } from '../../src/host/coordination/hand-over/tables.ts'
+import { hostOf } from '../../src/host/coordination/base/host.ts'
 import { type SimCluster, simCluster } from '../../src/testing/index.ts'
 
 const HIT = { how: 'add', hits: 1, windowMs: 60_000 } as const
@@ -144,7 +144,7 @@ test('the hits of one turn share requests, and keep their order', async () => {
   const [counts = expect.unreachable()] = countsOf(cluster)
   await cluster.run(2000)
   const key = [...'abcdefgh'].find((one) => new Rendezvous(cluster.names).first(one) === 'n2') ?? ''
-  const request = vi.spyOn(tablesOf(cluster.node('n1')).host, 'request')
+  const request = vi.spyOn(hostOf(cluster.node('n1')), 'request')
   const hits = Array.from({ length: 2500 }, () => counts.apply({ ...HIT, key }))
   const results = await cluster.complete(Promise.all(hits))
   expect(results.map((count) => count.hits)).toEqual(hits.map((_, i) => i + 1))

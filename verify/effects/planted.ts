@@ -129,7 +129,7 @@ export const PLANTS: readonly Plant[] = [
   {
     name: 'twenty-are-few',
     scene: 'many-members',
-    file: 'host/coordination/hand-over/roster.ts',
+    file: 'host/coordination/base/roster.ts',
     find: 'this.#leaves.size <= FEW',
     replace: 'this.#leaves.size <= 2 * FEW',
   },

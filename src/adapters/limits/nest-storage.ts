@@ -3,7 +3,7 @@
 
 import type { Node } from '../../host/api/node-api.ts'
 import type { Clock } from '../../host/base/clock.ts'
-import { tablesOf } from '../../host/coordination/hand-over/tables.ts'
+import { hostOf } from '../../host/coordination/base/host.ts'
 import { checkAppVersion } from '../versions.ts'
 import { warn } from '../warn.ts'
 import { limitOf } from './limit.ts'
@@ -26,7 +26,7 @@ export class NestThrottlerStorage {
   constructor(node: Node, reportsLater = false) {
     this.#reportsLater = reportsLater
     this.#counts = SharedCounts.of(node)
-    this.#clock = tablesOf(node).host.clock
+    this.#clock = hostOf(node).clock
   }
 
   /** Version 5 passes only the first two arguments. */

@@ -5,8 +5,8 @@
 import type { Node } from '../../host/api/node-api.ts'
 import { nextIteration, pause, waitAtMost } from '../../host/base/async/waiting.ts'
 import { ofNode } from '../../host/base/copies.ts'
-import type { TableHost } from '../../host/coordination/hand-over/table.ts'
-import { tablesOf } from '../../host/coordination/hand-over/tables.ts'
+import type { CoordinationHost } from '../../host/coordination/base/host.ts'
+import { hostOf } from '../../host/coordination/base/host.ts'
 import { filterOfTopics, namesTopic } from '../../host/messaging/topics/topic-hints.ts'
 
 /** Each check takes a place in the blocked server's queue of connections, so they are rare. */
@@ -22,13 +22,13 @@ interface Row {
 }
 
 export class Suspects {
-  readonly #host: TableHost
+  readonly #host: CoordinationHost
   readonly #listeners = new Set<OnGone>()
   readonly #rowByName = new Map<string, Row>()
   readonly #closed = new AbortController()
 
   constructor(node: Node) {
-    this.#host = tablesOf(node).host
+    this.#host = hostOf(node)
     node.on('member-suspect', ({ member }) => void this.#follow(member.name))
     node.on('member-leave', ({ member }) => this.#announce(member.name, false))
     node.on(

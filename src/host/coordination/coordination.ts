@@ -14,16 +14,16 @@ import { type NodeLimits, tableBudget } from '../network/links/limits.ts'
 import type { Links } from '../network/links/links.ts'
 import type { Faults } from '../reports/faults/faults.ts'
 import type { StoredRows } from '../state/storage/stored-rows.ts'
+import type { CoordinationHost } from './base/host.ts'
+import { Roster } from './base/roster.ts'
+import { LEASE_MS } from './base/times.ts'
 import { Attendance, processIdOf } from './council/attendance.ts'
 import { Council, type CouncilParts } from './council/council.ts'
 import { reportOf } from './council/council-report.ts'
 import { announceMerge, isMerge } from './council/merge-event.ts'
 import { Tokens } from './council/tokens.ts'
 import { Counts } from './counts/counts.ts'
-import { Roster } from './hand-over/roster.ts'
-import type { TableHost } from './hand-over/table.ts'
 import { Tables } from './hand-over/tables.ts'
-import { LEASE_MS } from './hand-over/times.ts'
 import { Holders } from './holder.ts'
 import type { LeaveLimits } from './leases/caller/held-leases.ts'
 import { Leases } from './leases/caller/leases.ts'
@@ -47,7 +47,7 @@ import { OpenRuns } from './schedules/open-runs.ts'
 import { Singletons } from './singleton.ts'
 
 export interface CoordinationParts
-  extends Pick<TableHost, 'clock' | 'logger' | 'ready'>,
+  extends Pick<CoordinationHost, 'clock' | 'logger' | 'ready'>,
     Pick<CouncilParts, 'aloneAfterMs' | 'allowsSplit' | 'isUnusedPort' | 'resolve' | 'seeds'> {
   readonly runId?: number | undefined
   readonly commands: Commands
@@ -56,7 +56,7 @@ export interface CoordinationParts
   readonly hub: Hub
   readonly isRestored: () => boolean
   /** Resolves before `ready`: rows move while the shared values arrive. */
-  readonly joined: TableHost['ready']
+  readonly joined: CoordinationHost['ready']
   readonly isReady: () => boolean
   readonly limits: NodeLimits
   readonly links: Links
@@ -71,6 +71,7 @@ export interface CoordinationParts
 
 export class Coordination implements Part {
   readonly ownership: Ownership
+  readonly host: CoordinationHost
   readonly tables: Tables
   readonly counts: Counts
   readonly once: Once
@@ -102,10 +103,11 @@ export class Coordination implements Part {
       providers: messenger.requests.providers,
       onChange: (members) => hub.emit({ kind: 'owners-change', atMs: reader.unixMs(), members }),
     })
-    this.tables = makeTables(parts)
+    this.host = makeHost(parts)
+    this.tables = new Tables(this.host)
     const isCutOff = () => this.leases.council.isCutOff()
     this.counts = new Counts({ ...parts, tables: this.tables, isCutOff })
-    const { inherit, leases } = makeLeases(this.tables.host, parts)
+    const { inherit, leases } = makeLeases(this.host, parts)
     this.inheritClaims = inherit
     paths.onChange((name) => leases.voter.memberChanged(name, false))
     activity.council = () => reportOf(leases.council, parts.allowsSplit)
@@ -127,7 +129,7 @@ export class Coordination implements Part {
     this.#trustee = new Trustee({
       config,
       showsExits: leases.showsExits,
-      host: this.tables.host,
+      host: this.host,
       client: leases.client,
       council: leases.council,
       report: (claim, isWanted) => void leases.reports.send(claim, isWanted),
@@ -149,7 +151,7 @@ export class Coordination implements Part {
 
   /** Notes a change of a member. */
   memberChanged({ change, member }: MemberChange): void {
-    const { clock, roster, selfName } = this.tables.host
+    const { clock, roster, selfName } = this.host
     this.ownership.memberChanged(member)
     this.#shards.memberChanged(member.name, change)
     this.tables.memberChanged(member, roster.memberChanged(member, change))
@@ -161,15 +163,14 @@ export class Coordination implements Part {
 
   /** Other marks may mean that the member has restarted. */
   marksChanged(member: MemberView): void {
-    if (this.tables.host.roster.memberChanged(member, 'update'))
-      this.tables.memberChanged(member, true)
+    if (this.host.roster.memberChanged(member, 'update')) this.tables.memberChanged(member, true)
   }
 
   /** A parent in a line may have restarted. Among few members, the member table shows that soon. */
   connectionLost(name: string): void {
     this.#trustee.connectionLost(name)
     this.leases.council.connectionLost(name)
-    if (!this.tables.host.roster.isFew) this.leases.voter.memberChanged(name, false)
+    if (!this.host.roster.isFew) this.leases.voter.memberChanged(name, false)
   }
 
   sessionLost(name: string): void {
@@ -197,13 +198,13 @@ export class Coordination implements Part {
     if (this.#lifeline !== undefined || remains === undefined || this.leases.size === 0) return
     const members = this.#trusteeCandidates()
     if (members.size === 0) return
-    const { processId } = this.tables.host
+    const { processId } = this.host
     const records = (keys?: readonly string[]) => this.openRuns.histories.writeDeparted(keys)
     this.#lifeline = new Lifeline({ ...remains(), members, processId, records, wire: links.wire })
   }
 
   #trusteeCandidates() {
-    const { host } = this.tables
+    const { host } = this
     const members = candidatesOf(host, departedName(host.processId))
     members.delete(host.selfName)
     return members
@@ -299,13 +300,13 @@ function makeShards(
   return shards
 }
 
-function makeTables(parts: CoordinationParts): Tables {
+function makeHost(parts: CoordinationParts): CoordinationHost {
   const { clock, commands, config, logger, machine, messenger } = parts
   const selfName = config.name
   const { request, onRequest } = messenger
   const { paths } = parts.links
   const announce = (marks: string) => commands.tell({ kind: 'add-marks', marks })
-  return new Tables({
+  return {
     clock,
     limits: parts.limits,
     logger,
@@ -319,11 +320,11 @@ function makeTables(parts: CoordinationParts): Tables {
     tell: messenger.requests.tell,
     processId: processIdOf(parts.runId, clock.seed()),
     roster: new Roster({ clock, machine, selfName, announce }),
-  })
+  }
 }
 
 /** Builds the council, this node's voter, and the leases that stand on both. */
-function makeLeases(host: TableHost, parts: CoordinationParts) {
+function makeLeases(host: CoordinationHost, parts: CoordinationParts) {
   const showsExits = parts.config.fastCrashDetection && !parts.config.tcpOnly
   const attendance = new Attendance(host, showsExits)
   const { hasExited, latestMs } = attendance

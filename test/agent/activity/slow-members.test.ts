@@ -4,7 +4,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { surveyOf } from '../../../src/agent/activity/survey.ts'
 import { checkLinks } from '../../../src/agent/doctor/link-check.ts'
 import { metricsText } from '../../../src/agent/health.ts'
-import { tablesOf } from '../../../src/host/coordination/hand-over/tables.ts'
+import { hostOf } from '../../../src/host/coordination/base/host.ts'
 import { type SimCluster, simCluster } from '../../../src/testing/index.ts'
 
 const ignore = () => {}
@@ -39,7 +39,7 @@ test('the log, why, doctor and the metrics name a member with long turns until i
   expect((await findings()).at(-1)?.message).toMatch(/n3 \(about 200ms\).*requests/)
   expect(await metricsText(node)).toContain('hearsay_slow_member_block_seconds{name="n3"} 0.2\n')
   expect(node.metrics().slow_members).toBe(1)
-  expect(tablesOf(node).host.paths.lateAfterMs('n3')).toBeLessThan(20)
+  expect(hostOf(node).paths.lateAfterMs('n3')).toBeLessThan(20)
   cluster.busy('n3', 0)
   await cluster.run(35_000)
   expect(await findings()).toMatchObject([{ severity: 'ok' }])

@@ -3,8 +3,8 @@
 import { expect, test } from 'vitest'
 import { SharedCounts } from '../../../src/adapters/limits/shared-counts.ts'
 import { Rendezvous } from '../../../src/host/base/rendezvous.ts'
-import type { TableHost } from '../../../src/host/coordination/hand-over/table.ts'
-import { tablesOf } from '../../../src/host/coordination/hand-over/tables.ts'
+import type { CoordinationHost } from '../../../src/host/coordination/base/host.ts'
+import { hostOf } from '../../../src/host/coordination/base/host.ts'
 import { parentsOf } from '../../../src/host/coordination/leases/lines/line-tree.ts'
 import type { Node } from '../../../src/index.ts'
 import { type SimCluster, simCluster } from '../../../src/testing/index.ts'
@@ -65,7 +65,7 @@ test('a lower parent in a line sends no rumor, and its waiter outlasts its quick
   await cluster.run(10_000)
   const key = 'hearsay:singleton poller'
   const seats = new Rendezvous(await seatsOf(cluster)).nearest(key, 5)
-  const parentOf = (node: Node) => parentsOf(tablesOf(node).host, seats, key)[0]
+  const parentOf = (node: Node) => parentsOf(hostOf(node), seats, key)[0]
   const [first = '', , , parent = ''] = seats
   const waiter = cluster.nodes.find((node) => parentOf(node) === parent) as Node
   const runs: Run[] = []
@@ -113,7 +113,7 @@ test('1000 waiting members form one tree, with at most 40 at one parent', () => 
   const roster = { names, nearest, leaves: new Set() }
   const parents = ranked.map(
     (selfName) =>
-      parentsOf({ roster, selfName } as unknown as TableHost, ranked.slice(0, 5), '')[0],
+      parentsOf({ roster, selfName } as unknown as CoordinationHost, ranked.slice(0, 5), '')[0],
   )
   expect(parents.lastIndexOf(undefined)).toBe(0)
   expect(parents.every((parent = '', rank) => ranked.indexOf(parent) < rank)).toBe(true)

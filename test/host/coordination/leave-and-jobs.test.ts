@@ -3,7 +3,7 @@
 
 import { expect, test } from 'vitest'
 import { jobHistory, runOnce } from '../../../src/adapters/once.ts'
-import { tablesOf } from '../../../src/host/coordination/hand-over/tables.ts'
+import { hostOf } from '../../../src/host/coordination/base/host.ts'
 import type { Node } from '../../../src/index.ts'
 import { simCluster } from '../../../src/testing/index.ts'
 import { loggerTo, settled } from './rig.ts'
@@ -33,7 +33,7 @@ async function race(ask: Ask, step: number, by: 'iteration' | 'time') {
   const leave = () => {
     leaving ??= leaver.leave()
   }
-  const { clock } = tablesOf(leaver).host
+  const { clock } = hostOf(leaver)
   const soon = clock.soon.bind(clock)
   let count = 0
   if (by === 'time') cluster.after(step / 2, leave)

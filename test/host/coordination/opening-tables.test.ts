@@ -3,7 +3,7 @@
 import { expect, test, vi } from 'vitest'
 import { SharedCounts } from '../../../src/adapters/limits/shared-counts.ts'
 import type { Node } from '../../../src/host/api/node-api.ts'
-import { tablesOf } from '../../../src/host/coordination/hand-over/tables.ts'
+import { hostOf } from '../../../src/host/coordination/base/host.ts'
 import { simCluster } from '../../../src/testing/index.ts'
 
 const hit = (node: Node, key: string) =>
@@ -50,7 +50,7 @@ test.each([0, 1500])(
     await using cluster = await simCluster({ nodes: 18, seed: 1 })
     for (const node of cluster.nodes) SharedCounts.of(node)
     await cluster.run(5000)
-    const asked = cluster.nodes.map((node) => vi.spyOn(tablesOf(node).host, 'request'))
+    const asked = cluster.nodes.map((node) => vi.spyOn(hostOf(node), 'request'))
     const count = hit(cluster.node('n1'), 'client')
     if (blockMs > 0) cluster.freeze('n1', blockMs)
     await cluster.run(8000)

@@ -5,7 +5,7 @@ import { runOnce } from '../../../src/adapters/once.ts'
 import { surveyOf } from '../../../src/agent/activity/survey.ts'
 import { checkJobs } from '../../../src/agent/doctor/job-check.ts'
 import { Random } from '../../../src/core/index.ts'
-import { tablesOf } from '../../../src/host/coordination/hand-over/tables.ts'
+import { hostOf } from '../../../src/host/coordination/base/host.ts'
 import { RunNews } from '../../../src/host/coordination/leases/voter/run-news.ts'
 import { activityOf } from '../../../src/host/reports/activity/activity.ts'
 import { loggerTo, OnceRig, type Run, recordedJob, settled } from './rig.ts'
@@ -36,7 +36,7 @@ test('a run that never begins makes a call wait, or reject', async () => {
   const requests = [5000, 500_000].map((ttlMs) => ({
     put: { key: `k${ttlMs}`, run: 'x', holder: 'n2', ttlMs, isTentative: true, token: 2 ** 52 },
   }))
-  const { request } = tablesOf(cluster.node('n2')).host
+  const { request } = hostOf(cluster.node('n2'))
   await cluster.complete(request('n1', 'hearsay:vote', { termId: '', requests }))
   expect(await cluster.complete(once('k5000', () => {}, { ttlMs: 3_600_000 }))).toMatchObject({
     ran: true,

@@ -1,7 +1,7 @@
 // A virtual cluster whose nodes ask to run the same jobs. `runs` lists the members that ran each one.
 
+import { hostOf } from '../../../src/host/coordination/base/host.ts'
 import { COUNCIL_REQUEST, readAnswer } from '../../../src/host/coordination/council/messages.ts'
-import { tablesOf } from '../../../src/host/coordination/hand-over/tables.ts'
 import type { OnceOptions, OnceResult, OnceRun } from '../../../src/index.ts'
 import { type SimCluster, type SimClusterOptions, simCluster } from '../../../src/testing/index.ts'
 
@@ -85,7 +85,7 @@ export async function seatsOf(
   names = cluster.names,
 ): Promise<readonly string[]> {
   const poll = async (name: string) => {
-    const { request } = tablesOf(cluster.node(name)).host
+    const { request } = hostOf(cluster.node(name))
     return readAnswer((await request(name, COUNCIL_REQUEST, { op: 'poll' })).text).term ?? []
   }
   const terms = (await cluster.complete(Promise.all(names.map(poll)))).flat()

@@ -1,9 +1,10 @@
 // Among few members, a question about rows is repeated only if a single block has made it time out.
 
 import { expect, test } from 'vitest'
+import type { CoordinationHost } from '../../../src/host/coordination/base/host.ts'
 import { exchange } from '../../../src/host/coordination/hand-over/exchange.ts'
 import type { Placed } from '../../../src/host/coordination/hand-over/placement.ts'
-import type { Table, TableHost } from '../../../src/host/coordination/hand-over/table.ts'
+import type { Table } from '../../../src/host/coordination/hand-over/table.ts'
 import { ManualClock } from '../../../src/testing/manual-clock.ts'
 
 const TIMEOUT_MS = 1000
@@ -21,7 +22,7 @@ test.each([
     throw new Error('no answer')
   }
   const roster = { isFew: true, names: new Set(['b']) }
-  const host = { clock, paths: { graceMs }, request, roster } as unknown as TableHost
+  const host = { clock, paths: { graceMs }, request, roster } as unknown as CoordinationHost
   const transfer = { to: 'b', keys: [], timeoutMs: TIMEOUT_MS, ownStatus: {} }
   const status = await exchange(host, { name: 'rows' } as Table<Placed>, transfer)
   expect([questions, status?.keeper.state]).toEqual([expected, 'silent'])

@@ -13,9 +13,9 @@ import {
   type Millis,
 } from '../../../core/index.ts'
 import type { Clock } from '../../base/clock.ts'
-import type { Roster } from '../hand-over/roster.ts'
-import type { TableHost } from '../hand-over/table.ts'
-import { LEASE_MS } from '../hand-over/times.ts'
+import type { CoordinationHost } from '../base/host.ts'
+import type { Roster } from '../base/roster.ts'
+import { LEASE_MS } from '../base/times.ts'
 import type { Absentee } from './messages.ts'
 import { SEASON_MS } from './seating.ts'
 import { isQuorum, type Seat, type Term } from './term.ts'
@@ -68,7 +68,7 @@ export class Attendance {
   #contactMs = Number.NEGATIVE_INFINITY
   #recent = { seats: 0, untilMs: 0 }
 
-  constructor({ clock, roster, processId }: TableHost, showsExits: boolean) {
+  constructor({ clock, roster, processId }: CoordinationHost, showsExits: boolean) {
     this.#showsExits = showsExits
     this.#processId = processId
     this.#clock = clock

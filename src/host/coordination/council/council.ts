@@ -5,7 +5,7 @@
 
 import type { Change, MemberView, Millis } from '../../../core/index.ts'
 import { Rendezvous } from '../../base/rendezvous.ts'
-import type { TableHost } from '../hand-over/table.ts'
+import type { CoordinationHost } from '../base/host.ts'
 import { Acceptor } from './acceptor.ts'
 import { CutOff } from './cut-off.ts'
 import { ANSWER_MS, Envoy, type Records } from './envoy.ts'
@@ -42,7 +42,7 @@ export interface CouncilParts
 
 export class Council {
   readonly #parts: CouncilParts & ReviewParts
-  readonly #host: TableHost
+  readonly #host: CoordinationHost
   readonly #acceptor = new Acceptor()
   readonly #cutOff: CutOff
   readonly #fence: Fence

@@ -1,20 +1,20 @@
 // Judges whether this node is on a side of a partition that lacks the seats. Silence alone does not show that, since
 // a blocked process is silent too. Its system still accepts connections, so this node dials the silent seats.
 
-import type { TableHost } from '../hand-over/table.ts'
+import type { CoordinationHost } from '../base/host.ts'
 import type { Attendance } from './attendance.ts'
 import { isQuorum, type Seat, type Term } from './term.ts'
 
 const DIAL_EVERY_MS = 1000
 
 export class CutOff {
-  readonly #host: TableHost
+  readonly #host: CoordinationHost
   readonly #attendance: Attendance
   /** The seats whose last dial has failed. */
   readonly #unreached = new Set<string>()
   #dialMs = 0
 
-  constructor(host: TableHost, attendance: Attendance) {
+  constructor(host: CoordinationHost, attendance: Attendance) {
     this.#host = host
     this.#attendance = attendance
   }

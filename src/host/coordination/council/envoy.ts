@@ -3,7 +3,7 @@
 
 import { BoundedMap } from '../../../core/base/bounded-map.ts'
 import { silenceMs } from '../../../core/base/waits.ts'
-import type { TableHost } from '../hand-over/table.ts'
+import type { CoordinationHost } from '../base/host.ts'
 import type { Acceptor } from './acceptor.ts'
 import {
   type Answer,
@@ -43,7 +43,7 @@ interface Cursors {
 export type Answers = ReadonlyMap<string, Answer>
 
 export interface EnvoyParts {
-  readonly host: TableHost
+  readonly host: CoordinationHost
   readonly acceptor: Acceptor
   readonly records: Records
   readonly answer: (question: Question) => Answer

@@ -5,13 +5,13 @@
 
 import type { Millis } from '../../../core/index.ts'
 import type { Alarm } from '../../base/clock.ts'
-import type { TableHost } from '../hand-over/table.ts'
+import type { CoordinationHost } from '../base/host.ts'
 import type { Attendance } from './attendance.ts'
 import { BLIND_MS, type Listed, type Listing, LOOK_UP_MS } from './listing.ts'
 import type { Seat } from './term.ts'
 
 export interface FenceParts {
-  readonly host: TableHost
+  readonly host: CoordinationHost
   readonly attendance: Attendance
   readonly listing: Listing
   /** Called after each look-up at which a roll call can end the fence. */

@@ -7,7 +7,7 @@ import { backOffMs } from '../../../core/base/back-off.ts'
 import { followMs } from '../../../core/base/waits.ts'
 import type { Millis } from '../../../core/index.ts'
 import type { Alarm } from '../../base/clock.ts'
-import type { TableHost } from '../hand-over/table.ts'
+import type { CoordinationHost } from '../base/host.ts'
 import type { Records } from './envoy.ts'
 import type { Fence } from './fence.ts'
 import { type Finding, type ReviewParts, registrarsOf, review, wantedSeats } from './review.ts'
@@ -51,7 +51,7 @@ export class Reviewer {
   obstacle: Obstacle | undefined
   adoptedMs: Millis = 0
   readonly #parts: ReviewerParts
-  readonly #host: TableHost
+  readonly #host: CoordinationHost
   readonly #alarm: Alarm
   #ownSeat: Seat | undefined
   #isReviewing = false

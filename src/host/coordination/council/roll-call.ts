@@ -12,8 +12,8 @@ import {
 } from '../../../core/index.ts'
 import type { Commands } from '../../base/async/commands.ts'
 import { parseIp } from '../../base/ip-text.ts'
-import type { TableHost } from '../hand-over/table.ts'
-import { LEASE_MS, SETTLE_MS } from '../hand-over/times.ts'
+import type { CoordinationHost } from '../base/host.ts'
+import { LEASE_MS, SETTLE_MS } from '../base/times.ts'
 import { openTerms } from './acceptor.ts'
 import type { Attendance } from './attendance.ts'
 import type { Answers, Envoy } from './envoy.ts'
@@ -35,7 +35,7 @@ const DIALS_MAX = 32
 const CONNECT_MS_MAX = 2500
 
 export interface RollCallParts {
-  readonly host: TableHost
+  readonly host: CoordinationHost
   readonly attendance: Attendance
   readonly commands: Commands
   readonly config: Config

@@ -1,8 +1,8 @@
 // Counts in windows of time: the rows that one member keeps for all. Their number is bounded.
 
 import type { Millis } from '../../../core/index.ts'
+import { ExpiringRows } from '../../base/expiring-rows.ts'
 import { fieldsOf, numberOf, textOf } from '../../base/fields.ts'
-import { ExpiringRows } from '../hand-over/expiring-rows.ts'
 import { type CountRow, emptyRow, leftMsOf } from './count-row.ts'
 
 /** A change of a count. */

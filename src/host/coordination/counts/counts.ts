@@ -9,10 +9,10 @@ import { HearsayError, type Millis } from '../../../core/index.ts'
 import type { Node } from '../../api/node-api.ts'
 import { waitAtMost } from '../../base/async/waiting.ts'
 import { requiredPart } from '../../base/copies.ts'
+import { ExpiringRows } from '../../base/expiring-rows.ts'
 import { listOf, textOf } from '../../base/fields.ts'
-import { ExpiringRows } from '../hand-over/expiring-rows.ts'
-import type { TableHost } from '../hand-over/table.ts'
-import { STATUS_MS } from '../hand-over/times.ts'
+import type { CoordinationHost } from '../base/host.ts'
+import { STATUS_MS } from '../base/times.ts'
 import {
   BATCH_CHANGES_MAX,
   Batches,
@@ -67,7 +67,7 @@ interface Routed extends Change {
 export interface CountsParts extends KeptParts {
   /** Whether the stored state is here. It is when `ready` resolves. */
   readonly isRestored: () => boolean
-  readonly ready: TableHost['ready']
+  readonly ready: CoordinationHost['ready']
 }
 
 export class Counts {
@@ -75,7 +75,7 @@ export class Counts {
   readonly shares: Shares
   readonly #parts: CountsParts
   readonly #known: KnownCounts
-  readonly #host: TableHost
+  readonly #host: CoordinationHost
   readonly #batches: Batches
   readonly #countById = new ExpiringRows<{ count: Count; untilMs: Millis }>(IDS_MAX)
   #ended: Error | undefined

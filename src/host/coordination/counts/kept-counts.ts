@@ -12,11 +12,11 @@ import { fieldsOf, listOf } from '../../base/fields.ts'
 import { warnEachMinute } from '../../base/warning-limit.ts'
 import type { Faults } from '../../reports/faults/faults.ts'
 import type { StoredRows } from '../../state/storage/stored-rows.ts'
+import type { CoordinationHost } from '../base/host.ts'
+import { STATUS_MS } from '../base/times.ts'
 import type { TableHandOver } from '../hand-over/hand-over.ts'
 import { isWide } from '../hand-over/placement.ts'
-import type { TableHost } from '../hand-over/table.ts'
 import type { Tables } from '../hand-over/tables.ts'
-import { STATUS_MS } from '../hand-over/times.ts'
 import {
   type CountRow,
   hasTravelled,
@@ -58,7 +58,7 @@ export class KeptCounts {
   readonly handOver: TableHandOver
   readonly recalls: Recalls
   readonly lasting: LastingCounts
-  readonly #host: TableHost
+  readonly #host: CoordinationHost
   readonly #isCutOff: () => boolean
   readonly #table: CountTable
   readonly #onOwners: () => void

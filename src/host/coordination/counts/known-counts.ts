@@ -3,7 +3,7 @@
 // raised to these counts, so that no client gets a new allowance.
 
 import type { Millis } from '../../../core/index.ts'
-import { ExpiringRows } from '../hand-over/expiring-rows.ts'
+import { ExpiringRows } from '../../base/expiring-rows.ts'
 import { leftMsOf } from './count-row.ts'
 import { type Change, type Count, isSpent, TOMBSTONE_MS } from './count-table.ts'
 

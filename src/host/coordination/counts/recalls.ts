@@ -7,10 +7,10 @@
 // A reset, and a refund of more than the count, wait too, since they must come after the hits that have passed.
 
 import type { Millis } from '../../../core/index.ts'
-import { ExpiringRows } from '../hand-over/expiring-rows.ts'
-import { FEW } from '../hand-over/roster.ts'
-import type { TableHost } from '../hand-over/table.ts'
-import { STATUS_MS } from '../hand-over/times.ts'
+import { ExpiringRows } from '../../base/expiring-rows.ts'
+import type { CoordinationHost } from '../base/host.ts'
+import { FEW } from '../base/roster.ts'
+import { STATUS_MS } from '../base/times.ts'
 import { type CountRow, leftMsOf } from './count-row.ts'
 import type { Change, CountTable } from './count-table.ts'
 
@@ -50,12 +50,12 @@ interface Recall {
 }
 
 export class Recalls {
-  readonly #host: TableHost
+  readonly #host: CoordinationHost
   readonly #table: CountTable
   readonly #holderByName = new Map<string, Holder>()
   readonly #recalls = new ExpiringRows<Recall>(RECALLS_MAX)
 
-  constructor(host: TableHost, table: CountTable) {
+  constructor(host: CoordinationHost, table: CountTable) {
     this.#host = host
     this.#table = table
     host.onRequest(GRANT_REQUEST, ({ from }) => this.#grant(from).then(String))

@@ -9,9 +9,9 @@
 import type { Millis } from '../../../core/index.ts'
 import type { Alarm } from '../../base/clock.ts'
 import { NEVER } from '../../base/deadline.ts'
+import { ExpiringRows } from '../../base/expiring-rows.ts'
 import { fieldsOf, listOf, numberOf, textOf } from '../../base/fields.ts'
-import { ExpiringRows } from '../hand-over/expiring-rows.ts'
-import type { TableHost } from '../hand-over/table.ts'
+import type { CoordinationHost } from '../base/host.ts'
 import type { Change, Count } from './count-table.ts'
 import type { KeptCounts } from './kept-counts.ts'
 import type { KnownCounts } from './known-counts.ts'
@@ -33,7 +33,7 @@ const OPEN_KEYS_MAX = 20_000
 const CLOSED_KEYS_MAX = 50_000
 
 export interface SharesParts {
-  readonly host: TableHost
+  readonly host: CoordinationHost
   readonly kept: KeptCounts
   readonly known: KnownCounts
   /** Takes a change to its owner. `onDetour` is called if that may forward it to a silent member. */

@@ -8,8 +8,8 @@ import { SteppedWait } from '../../base/async/stepped-wait.ts'
 import { WaitGroup } from '../../base/async/waiting.ts'
 import type { Clock } from '../../base/clock.ts'
 import { NEVER } from '../../base/deadline.ts'
+import { GOSSIP_MS } from '../base/times.ts'
 import type { Status } from './exchange.ts'
-import { GOSSIP_MS } from './times.ts'
 
 const STEP_MS = 50
 /** No caller waits longer for rows. */

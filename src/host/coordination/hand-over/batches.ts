@@ -5,12 +5,13 @@
 // while it is under way. That takes it out of `#sent`, so that the confirmation of the old value
 // neither places nor drops the new one.
 
+import type { CoordinationHost } from '../base/host.ts'
 import type { Keepers } from './keepers.ts'
 import { isWide, type Placed, type Placement } from './placement.ts'
-import type { Table, TableHost } from './table.ts'
+import type { Table } from './table.ts'
 
 export interface BatchParts {
-  readonly host: Pick<TableHost, 'selfName'>
+  readonly host: Pick<CoordinationHost, 'selfName'>
   readonly table: Table<Placed>
   readonly keepers: Keepers
   /** Resolves with whether the member took the rows. If not, the placement has changed. */

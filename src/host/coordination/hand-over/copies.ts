@@ -5,14 +5,14 @@
 // its receiver is silent, leaving or gone, and the rebalancer then sends the row to the next owner.
 
 import type { Alarm } from '../../base/clock.ts'
+import type { CoordinationHost } from '../base/host.ts'
 import type { BatchParts } from './batches.ts'
 import { BATCH_ROWS } from './exchange.ts'
-import type { TableHost } from './table.ts'
 
 const GATHER_MS = 50
 
 export interface CopiesParts extends BatchParts {
-  readonly host: Pick<TableHost, 'clock' | 'selfName'>
+  readonly host: Pick<CoordinationHost, 'clock' | 'selfName'>
 }
 
 export class Copies {

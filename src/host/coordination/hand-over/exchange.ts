@@ -4,9 +4,10 @@
 import type { Millis } from '../../../core/index.ts'
 import { waitAtMost } from '../../base/async/waiting.ts'
 import { fieldsOf, listOf, textOf } from '../../base/fields.ts'
+import type { CoordinationHost } from '../base/host.ts'
 import type { Keeper } from './keepers.ts'
 import type { Placed } from './placement.ts'
-import type { Table, TableHost } from './table.ts'
+import type { Table } from './table.ts'
 
 /** The most rows that travel in one message, and that are looked at in one iteration of the event loop. */
 export const BATCH_ROWS = 2000
@@ -40,7 +41,7 @@ type Send = (timeoutMs: Millis) => Promise<Status | undefined>
  * the next one, which takes a new connection. A busy process that did so at each timeout would add to its own load.
  */
 export function exchange(
-  host: TableHost,
+  host: CoordinationHost,
   table: Table<Placed>,
   transfer: Transfer,
 ): Promise<Status | undefined> {
@@ -67,7 +68,7 @@ async function sendAgainIf(isExcused: () => boolean, send: Send, timeoutsMs: [Mi
 async function waitLongerIf(
   isExcused: () => boolean,
   asking: ReturnType<Send>,
-  clock: TableHost['clock'],
+  clock: CoordinationHost['clock'],
   timeoutMs: Millis,
 ): ReturnType<Send> {
   const ending = asking.then(() => true)
@@ -76,7 +77,7 @@ async function waitLongerIf(
 }
 
 async function exchangeOnce(
-  { request, roster }: TableHost,
+  { request, roster }: CoordinationHost,
   table: Table<Placed>,
   { to, keys, timeoutMs, ownStatus }: Transfer,
 ): Promise<Status | undefined> {

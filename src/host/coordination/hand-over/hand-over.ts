@@ -11,6 +11,8 @@
 
 import type { Millis } from '../../../core/index.ts'
 import type { Message } from '../../api/messages-api.ts'
+import type { CoordinationHost } from '../base/host.ts'
+import { ASK_MS, SETTLE_MS } from '../base/times.ts'
 import { Arrivals } from './arrivals.ts'
 import { Copies } from './copies.ts'
 import { exchange, readRequest, type Status, writeStatus } from './exchange.ts'
@@ -19,8 +21,7 @@ import { LeaveReports } from './leave-reports.ts'
 import { Membership } from './membership.ts'
 import { isWide, type Placed, type Placement } from './placement.ts'
 import { Rebalancer } from './rebalancer.ts'
-import type { Table, TableHost } from './table.ts'
-import { ASK_MS, SETTLE_MS } from './times.ts'
+import type { Table } from './table.ts'
 
 /** The part of a hand-over that its table may use. */
 export interface TableHandOver
@@ -56,7 +57,7 @@ export class HandOver {
   readonly askers = new Set<string>()
   /** The trusted leavers that still send rows. */
   readonly leavers = new Set<string>()
-  readonly #host: TableHost
+  readonly #host: CoordinationHost
   readonly #table: Table<Placed>
   readonly #reports: LeaveReports
   #phase: 'unused' | 'joining' | 'open' | 'closed' = 'unused'
@@ -64,7 +65,7 @@ export class HandOver {
   isLeaf = false
   isStandby: boolean
 
-  constructor(host: TableHost, table: Table<Placed>) {
+  constructor(host: CoordinationHost, table: Table<Placed>) {
     this.#host = host
     this.#table = table
     this.isStandby = table.hasStandbys === true

@@ -5,11 +5,11 @@
 
 import { pauseMs } from '../../../core/base/waits.ts'
 import { WaitGroup } from '../../base/async/waiting.ts'
+import type { CoordinationHost } from '../base/host.ts'
+import { PAUSE_MS_MAX } from '../base/times.ts'
 import type { Status } from './exchange.ts'
-import type { TableHost } from './table.ts'
-import { PAUSE_MS_MAX } from './times.ts'
 
-type Host = Pick<TableHost, 'clock' | 'paths' | 'tell'>
+type Host = Pick<CoordinationHost, 'clock' | 'paths' | 'tell'>
 type Progress = Pick<Status, 'isSending' | 'isReceiving'>
 type Stage = 'sending' | 'receiving' | 'done'
 

@@ -15,11 +15,11 @@
 // callers wait until each member that it asks has none left to send (arrivals.ts).
 
 import type { Millis } from '../../../core/index.ts'
+import type { CoordinationHost } from '../base/host.ts'
+import { STATUS_MS } from '../base/times.ts'
 import { type Keeper, type Keepers, takesRows } from './keepers.ts'
 import { OwnerSearch } from './owner-search.ts'
 import { type QuestionParts, StatusQuestions } from './status-questions.ts'
-import type { TableHost } from './table.ts'
-import { STATUS_MS } from './times.ts'
 
 export interface MembershipParts extends QuestionParts {
   readonly send: (to: string, keys: readonly string[], timeoutMs: Millis) => Promise<boolean>
@@ -28,7 +28,7 @@ export interface MembershipParts extends QuestionParts {
 
 export class Membership {
   readonly #parts: MembershipParts
-  readonly #host: TableHost
+  readonly #host: CoordinationHost
   readonly #keepers: Keepers
   readonly #questions: StatusQuestions
   readonly #ownerSearch: OwnerSearch

@@ -6,19 +6,19 @@
 // round by `FEW`: it asks 1 member, then 16, then all.
 
 import type { Millis } from '../../../core/index.ts'
+import type { CoordinationHost } from '../base/host.ts'
+import { FEW } from '../base/roster.ts'
+import { STATUS_MS } from '../base/times.ts'
 import type { Keepers } from './keepers.ts'
-import { FEW } from './roster.ts'
-import type { TableHost } from './table.ts'
-import { STATUS_MS } from './times.ts'
 
 export class OwnerSearch {
-  readonly #host: TableHost
+  readonly #host: CoordinationHost
   readonly #keepers: Keepers
   readonly #ask: (name: string) => Promise<unknown>
   readonly #askingByName = new Map<string, Promise<unknown>>()
 
   /** `ask` resolves once `keepers` has the answer of that member, or its silence. */
-  constructor(host: TableHost, keepers: Keepers, ask: (name: string) => Promise<unknown>) {
+  constructor(host: CoordinationHost, keepers: Keepers, ask: (name: string) => Promise<unknown>) {
     this.#host = host
     this.#keepers = keepers
     this.#ask = ask

@@ -3,7 +3,7 @@
 // A *wide* row belongs to many keepers, so that each side of a partition has it: to all, in a small cluster.
 
 import { hashOf, Rendezvous } from '../../base/rendezvous.ts'
-import { FEW } from './roster.ts'
+import { FEW } from '../base/roster.ts'
 
 /** Begins the key of a wide row. No other key has half of a surrogate pair. */
 export const WIDE = '\ud800'

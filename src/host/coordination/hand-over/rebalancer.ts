@@ -2,13 +2,13 @@
 // the placement. One loop does both, a batch at a time. batches.ts sends each batch, and handles its confirmations.
 
 import { nextIteration } from '../../base/async/waiting.ts'
+import type { CoordinationHost } from '../base/host.ts'
 import { Batches, type BatchParts } from './batches.ts'
 import { BATCH_ROWS } from './exchange.ts'
 import type { Placement } from './placement.ts'
-import type { TableHost } from './table.ts'
 
 export interface RebalancerParts extends BatchParts {
-  readonly host: Pick<TableHost, 'clock' | 'selfName'>
+  readonly host: Pick<CoordinationHost, 'clock' | 'selfName'>
   /** Called after each batch, and when no work is left. */
   readonly onProgress: () => void
 }

@@ -11,16 +11,17 @@ import { pauseMs } from '../../../core/base/waits.ts'
 import { ENDED } from '../../base/async/on-abort.ts'
 import { pause } from '../../base/async/waiting.ts'
 import type { Alarm } from '../../base/clock.ts'
+import type { CoordinationHost } from '../base/host.ts'
+import { PAUSE_MS_MAX, PROGRESS_MS, STATUS_MS } from '../base/times.ts'
 import type { Arrivals } from './arrivals.ts'
 import { exchange } from './exchange.ts'
 import type { Keeper, Keepers } from './keepers.ts'
 import type { LeaveReports } from './leave-reports.ts'
 import type { Placed } from './placement.ts'
-import type { Table, TableHost } from './table.ts'
-import { PAUSE_MS_MAX, PROGRESS_MS, STATUS_MS } from './times.ts'
+import type { Table } from './table.ts'
 
 export interface QuestionParts {
-  readonly host: TableHost
+  readonly host: CoordinationHost
   readonly table: Table<Placed>
   readonly keepers: Keepers
   readonly reports: LeaveReports

@@ -1,14 +1,6 @@
-// What the hand-over needs from a table, and from the node that the table belongs to.
+// What the hand-over needs from a table.
 
-import type { NodeMessages } from '../../api/messages-api.ts'
-import type { Logger } from '../../api/node-api.ts'
-import type { Waiting } from '../../api/waiting-api.ts'
-import type { CallLimits } from '../../base/call-table.ts'
-import type { Clock } from '../../base/clock.ts'
-import type { Requests } from '../../messaging/requests/requests.ts'
-import type { Paths } from '../../network/links/paths.ts'
 import type { Placed } from './placement.ts'
-import type { Roster } from './roster.ts'
 
 /** A table whose rows live at the owners of their keys. */
 export interface Table<Row extends Placed> {
@@ -39,34 +31,4 @@ export interface Table<Row extends Placed> {
   readonly sendsAtOnce?: () => boolean
   /** Called at the end of a leave, if rows are lost because no member that stays can keep them. */
   readonly onUntaken?: (rows: number, members: number) => void
-}
-
-export interface TableHost extends Pick<NodeMessages, 'request' | 'onRequest'> {
-  readonly clock: Clock
-  readonly logger: Logger
-  readonly limits: CallLimits
-  readonly borrowLink: (name: string) => void
-  readonly paths: Pick<
-    Paths,
-    | 'check'
-    | 'broken'
-    | 'faultOf'
-    | 'isDoubted'
-    | 'unlessDoubted'
-    | 'settleUnlessDoubted'
-    | 'isLate'
-    | 'lateAfterMs'
-    | 'patienceMs'
-    | 'graceMs'
-    | 'whenLate'
-  >
-  readonly selfName: string
-  /** Identifies this run of the process. */
-  readonly processId: string
-  readonly roster: Roster
-  readonly beginRequest: Requests['begin']
-  /** Sends a request that wants no answer. */
-  readonly tell: (to: string, name: string, text: string) => void
-  /** Resolves once this node has joined, or is alone by design. */
-  readonly ready: (waiting: Waiting) => Promise<unknown>
 }

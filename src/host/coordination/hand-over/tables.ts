@@ -2,22 +2,18 @@
 // end of the node on to their hand-overs.
 
 import type { MemberView } from '../../../core/index.ts'
-import type { Node } from '../../api/node-api.ts'
-import { requiredPart } from '../../base/copies.ts'
 import { warnEachMinute } from '../../base/warning-limit.ts'
+import type { CoordinationHost } from '../base/host.ts'
+import { mayKeep } from '../base/roster.ts'
 import { HandOver, type TableHandOver } from './hand-over.ts'
 import type { Placed } from './placement.ts'
-import { mayKeep } from './roster.ts'
-import type { Table, TableHost } from './table.ts'
-
-/** The property of a node with its tables. A bundler may give an adapter another copy of this file. */
-export const TABLES: unique symbol = Symbol.for('hearsay.tables.2')
+import type { Table } from './table.ts'
 
 export class Tables {
-  readonly host: TableHost
+  readonly host: CoordinationHost
   readonly #handOvers: HandOver[] = []
 
-  constructor(host: TableHost) {
+  constructor(host: CoordinationHost) {
     this.host = host
   }
 
@@ -64,8 +60,4 @@ export class Tables {
   close(): void {
     for (const one of this.#handOvers) one.close()
   }
-}
-
-export function tablesOf(node: Node): Tables {
-  return requiredPart(node, TABLES)
 }

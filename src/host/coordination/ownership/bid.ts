@@ -6,7 +6,7 @@
 import { wireName } from '../../messaging/messages/checks.ts'
 import type { Tags } from '../../messaging/requests/routes.ts'
 import { scopeOf } from '../../messaging/requests/shard-table.ts'
-import { LEASE_MS } from '../hand-over/times.ts'
+import { LEASE_MS } from '../base/times.ts'
 import { type Call, keyOf } from '../leases/caller/call.ts'
 import { Lease } from '../leases/caller/lease.ts'
 import type { Leases } from '../leases/caller/leases.ts'

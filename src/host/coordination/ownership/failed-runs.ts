@@ -8,7 +8,7 @@
 import { BoundedMap } from '../../../core/base/bounded-map.ts'
 import type { Millis } from '../../../core/index.ts'
 import type { KeyedCall } from '../../messaging/requests/keyed-calls.ts'
-import { LEASE_MS } from '../hand-over/times.ts'
+import { LEASE_MS } from '../base/times.ts'
 
 const IN_A_ROW = 3
 const KEYS_MAX = 64

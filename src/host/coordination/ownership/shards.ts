@@ -5,7 +5,7 @@ import type { Change, Millis } from '../../../core/index.ts'
 import type { Alarm } from '../../base/clock.ts'
 import type { KeyedCall, ShardKeeper } from '../../messaging/requests/keyed-calls.ts'
 import { ShardTable, scopeOf } from '../../messaging/requests/shard-table.ts'
-import { LEASE_MS, RENEW_SHARE, SETTLE_MS } from '../hand-over/times.ts'
+import { LEASE_MS, RENEW_SHARE, SETTLE_MS } from '../base/times.ts'
 import type { Lease } from '../leases/caller/lease.ts'
 import { Shard, type ShardParts } from './shard.ts'
 

@@ -5,13 +5,13 @@ import { BoundedMap } from '../../../core/base/bounded-map.ts'
 import { listOf } from '../../base/fields.ts'
 import { type HistoryReads, isFailing, type NamedHistory } from '../../reports/activity/jobs.ts'
 import { NAMES_MAX, patternOf } from '../../reports/activity/rows.ts'
-import type { TableHost } from '../hand-over/table.ts'
+import type { CoordinationHost } from '../base/host.ts'
 import { historyOf, type JobRecord, merged } from './job-record.ts'
 import { type JobRecords, RECORDS_MAX } from './job-records.ts'
 import { readRecord, writeRecord } from './record-format.ts'
 import { countOf } from './skips.ts'
 
-export interface HistoryHost extends TableHost {
+export interface HistoryHost extends CoordinationHost {
   /** Whether this node finds no quorum. It cannot tell then what has become of the runs of others. */
   readonly isCutOff: () => boolean
   /** Whether it may be behind a partition. Unlike `isCutOff`, that does not hold during a start. */

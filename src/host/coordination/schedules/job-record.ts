@@ -10,7 +10,7 @@
 
 import type { Millis } from '../../../core/index.ts'
 import type { JobHistory, JobRun } from '../../api/history-api.ts'
-import { ASK_MS } from '../hand-over/times.ts'
+import { ASK_MS } from '../base/times.ts'
 import { NOTE_MS } from './run-notes.ts'
 import { mergedSkips, type Skips } from './skips.ts'
 

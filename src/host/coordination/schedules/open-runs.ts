@@ -18,9 +18,9 @@ import { Deadline } from '../../base/deadline.ts'
 import type { Part } from '../../base/part.ts'
 import { warnOnce } from '../../base/warning-limit.ts'
 import type { StoredRows } from '../../state/storage/stored-rows.ts'
-import type { TableHost } from '../hand-over/table.ts'
+import type { CoordinationHost } from '../base/host.ts'
+import { ASK_MS } from '../base/times.ts'
 import type { Tables } from '../hand-over/tables.ts'
-import { ASK_MS } from '../hand-over/times.ts'
 import type { Leases } from '../leases/caller/leases.ts'
 import { type Follower, Followers } from './followers.ts'
 import { Histories } from './histories.ts'
@@ -46,7 +46,7 @@ const STORED =
 export class OpenRuns implements Part {
   readonly table: ScheduleTable
   readonly histories: Histories
-  readonly #host: TableHost
+  readonly #host: CoordinationHost
   readonly #budget: Budget
   readonly #council: Leases['council']
   /** The next start finds the open notes. */

@@ -5,8 +5,8 @@
 
 import { DATE_MS_MAX } from '../../../core/base/limits.ts'
 import type { Millis } from '../../../core/index.ts'
+import { ExpiringRows } from '../../base/expiring-rows.ts'
 import { fieldsOf, listOf, numberOf, textOf } from '../../base/fields.ts'
-import { ExpiringRows } from '../hand-over/expiring-rows.ts'
 import type { Placed } from '../hand-over/placement.ts'
 import { KEY_LENGTH_MAX } from '../leases/protocol/claim-messages.ts'
 

@@ -6,8 +6,8 @@
 
 import { warnEachMinute, warnOnce } from '../../base/warning-limit.ts'
 import type { StoredRows } from '../../state/storage/stored-rows.ts'
+import type { CoordinationHost } from '../base/host.ts'
 import type { TableHandOver } from '../hand-over/hand-over.ts'
-import type { TableHost } from '../hand-over/table.ts'
 import type { Tables } from '../hand-over/tables.ts'
 import { type JobRecord, secondRunsOf } from './job-record.ts'
 import { JobRecords, RECORDS_MAX } from './job-records.ts'
@@ -33,7 +33,7 @@ export class ScheduleTable {
   readonly notes = new RunNotes()
   readonly records = new JobRecords()
   readonly handOver: TableHandOver
-  readonly #host: TableHost
+  readonly #host: CoordinationHost
   readonly #stored: StoredSchedules
   readonly #onEvicted: (jobs: number) => void
   readonly #onNote: Listeners['onNote']

@@ -2,7 +2,7 @@
 
 import { expect, onTestFinished, test } from 'vitest'
 import { AS_INTERNAL } from '../../../../src/host/base/reserved-names.ts'
-import { tablesOf } from '../../../../src/host/coordination/hand-over/tables.ts'
+import { hostOf } from '../../../../src/host/coordination/base/host.ts'
 import type { Paths } from '../../../../src/host/network/links/paths.ts'
 import { simCluster } from '../../../../src/testing/index.ts'
 
@@ -13,7 +13,7 @@ async function rig(delayMs = 1) {
   cluster.node('n2').onRequest('hearsay:echo', () => '', AS_INTERNAL)
   cluster.node('n2').onRequest('hearsay:wait', () => new Promise(() => {}), AS_INTERNAL)
   const ask = (name = 'hearsay:echo') => node.request('n2', name).catch(() => {})
-  const paths = tablesOf(node).host.paths as Paths
+  const paths = hostOf(node).paths as Paths
   // Only the samples of this test count, and not those from the founding of the council.
   await cluster.run(10_000)
   paths.lateness.roundTrips.forget('n2')

@@ -3,7 +3,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { PacedQueue } from '../../../../src/host/base/async/paced-queue.ts'
 import { AS_INTERNAL } from '../../../../src/host/base/reserved-names.ts'
-import { tablesOf } from '../../../../src/host/coordination/hand-over/tables.ts'
+import { hostOf } from '../../../../src/host/coordination/base/host.ts'
 import { type SimClusterOptions, simCluster } from '../../../../src/testing/index.ts'
 
 const numbers = (length: number) => Array.from({ length }, (_, at) => at)
@@ -101,7 +101,7 @@ test('refusals, errors and receipts overtake too, so a backlog makes nobody late
     'failed',
     'HEARSAY_TIMEOUT',
   ])
-  expect(tablesOf(one).host.paths.isLate('n2')).toBe(false)
+  expect(hostOf(one).paths.isLate('n2')).toBe(false)
   await drain()
 })
 

@@ -36,8 +36,9 @@ export function measureStalls(node, limit) {
   }
 
   // The rate limit sends its hits through the node, and its counts through the node's tables.
-  const tables = node[Symbol.for('hearsay.tables.2')]
-  for (const sender of [node, tables.host]) {
+  const host =
+    node[Symbol.for('hearsay.coordination-host.1')] ?? node[Symbol.for('hearsay.tables.2')].host
+  for (const sender of [node, host]) {
     const request = sender.request.bind(sender)
     sender.request = (to, name, payload, options) => {
       const [fromMs, answer] = [Date.now(), request(to, name, payload, options)]

@@ -4,16 +4,16 @@
 // The first seat for the key orders the calls, so the round also awaits that seat, unless it is late.
 
 import type { Millis } from '../../../../core/index.ts'
+import type { CoordinationHost } from '../../base/host.ts'
 import type { Council } from '../../council/council.ts'
 import { isQuorum, type Term } from '../../council/term.ts'
-import type { TableHost } from '../../hand-over/table.ts'
 import type { Put, Reply, Result } from '../protocol/claim-messages.ts'
 import { type Claim, hasBegun, isFinished } from '../protocol/claims.ts'
 import type { Traces } from '../protocol/traces.ts'
 import type { Counter, VoterClient } from '../protocol/voter-client.ts'
 
 export interface BallotParts {
-  readonly host: Pick<TableHost, 'paths' | 'roster'>
+  readonly host: Pick<CoordinationHost, 'paths' | 'roster'>
   readonly client: Pick<VoterClient, 'send'>
   readonly council: Pick<Council, 'doubt' | 'isMixed' | 'seatsFor' | 'term'>
   readonly traces: Pick<Traces, 'rowsOf'>

@@ -5,7 +5,7 @@
 import { HearsayError, type Millis } from '../../../../core/index.ts'
 import { waitAtMost } from '../../../base/async/waiting.ts'
 import type { Clock } from '../../../base/clock.ts'
-import { LEASE_MS } from '../../hand-over/times.ts'
+import { LEASE_MS } from '../../base/times.ts'
 import { titleOf } from './call.ts'
 import { errorOf, storageError } from './misses.ts'
 import type { Run } from './run.ts'

@@ -11,7 +11,7 @@ import { giveUpMs, silenceMs } from '../../../../core/base/waits.ts'
 import { isLiving, type Millis, type WriteMark } from '../../../../core/index.ts'
 import { ENDED } from '../../../base/async/on-abort.ts'
 import { pause } from '../../../base/async/waiting.ts'
-import type { TableHost } from '../../hand-over/table.ts'
+import type { CoordinationHost } from '../../base/host.ts'
 import { isLoss, type Loss, type Trace, type TraceRow, type Traces } from '../protocol/traces.ts'
 import { OldWrites, type OldWritesParts } from './old-writes.ts'
 
@@ -23,7 +23,7 @@ const LIVING_MS = 3000
 const WAIT_MS = 5000
 
 export interface EarlierHoldersParts extends OldWritesParts {
-  readonly host: Pick<TableHost, 'clock' | 'paths' | 'roster' | 'selfName'>
+  readonly host: Pick<CoordinationHost, 'clock' | 'paths' | 'roster' | 'selfName'>
   readonly traces: Traces
 }
 

@@ -10,10 +10,10 @@ import { unconfirmed } from '../../../base/async/effect-calls.ts'
 import { type Settle, type WaitGroup, wait } from '../../../base/async/waiting.ts'
 import { listOf } from '../../../base/fields.ts'
 import { type EarlierWrites, readMark } from '../../../messaging/messages/earlier-writes.ts'
+import type { CoordinationHost } from '../../base/host.ts'
+import { ASK_MS, LEASE_MS } from '../../base/times.ts'
 import type { Council } from '../../council/council.ts'
 import { isQuorum, type Seat } from '../../council/term.ts'
-import type { TableHost } from '../../hand-over/table.ts'
-import { ASK_MS, LEASE_MS } from '../../hand-over/times.ts'
 import type { Lease } from './lease.ts'
 
 const REQUEST = 'hearsay:has-writes'
@@ -24,7 +24,7 @@ const MAY_STAY =
 
 export interface HeldWritesParts {
   readonly council: Pick<Council, 'hasEnded' | 'term'>
-  readonly host: TableHost
+  readonly host: CoordinationHost
   readonly writes: EarlierWrites
 }
 

@@ -13,7 +13,7 @@
 import { HearsayError, type Millis } from '../../../../core/index.ts'
 import { waitAtMost } from '../../../base/async/waiting.ts'
 import type { Alarm, Clock } from '../../../base/clock.ts'
-import { ASK_MS, LEASE_MS, RENEW_SHARE } from '../../hand-over/times.ts'
+import { ASK_MS, LEASE_MS, RENEW_SHARE } from '../../base/times.ts'
 import type { Claim } from '../protocol/claims.ts'
 import type { Lifeline } from '../trustees/lifeline.ts'
 import { titleOf } from './call.ts'

@@ -22,10 +22,10 @@ import { JOIN_MS } from '../../../messaging/messages/join-gate.ts'
 import { type NodeLimits, tableBudget, whyFull } from '../../../network/links/limits.ts'
 import type { Faults } from '../../../reports/faults/faults.ts'
 import type { StoredRows } from '../../../state/storage/stored-rows.ts'
+import type { CoordinationHost } from '../../base/host.ts'
+import { LEASE_MS, SETTLE_MS } from '../../base/times.ts'
 import type { Council } from '../../council/council.ts'
 import type { Tokens } from '../../council/tokens.ts'
-import type { TableHost } from '../../hand-over/table.ts'
-import { LEASE_MS, SETTLE_MS } from '../../hand-over/times.ts'
 import { type Claim, isFinished } from '../protocol/claims.ts'
 import type { Runs } from '../protocol/runs.ts'
 import type { Trace, Traces } from '../protocol/traces.ts'
@@ -67,7 +67,7 @@ const WAITING_CALLS_MAX = 100_000
 
 export interface LeasesParts {
   readonly rows: StoredRows
-  readonly host: TableHost
+  readonly host: CoordinationHost
   readonly council: Council
   readonly faults: Faults
   readonly isReady: () => boolean
@@ -91,7 +91,7 @@ export class Leases implements AttemptParts {
   readonly council: Council
   readonly faults: Faults
   readonly held: HeldLeases
-  readonly host: TableHost
+  readonly host: CoordinationHost
   readonly random: Random
   readonly reports: Reports
   readonly runs: Runs

@@ -6,16 +6,16 @@
 
 import type { Millis } from '../../../../core/index.ts'
 import type { EarlierWrites } from '../../../messaging/messages/earlier-writes.ts'
+import type { CoordinationHost } from '../../base/host.ts'
 import type { Council } from '../../council/council.ts'
 import { isQuorum } from '../../council/term.ts'
-import type { TableHost } from '../../hand-over/table.ts'
 import { TRACE_KEPT_MS } from '../protocol/traces.ts'
 
 /** A node without room never catches up, and must not delay each of its locks. */
 const RETRY_MS = 60_000
 
 export interface OldWritesParts {
-  readonly host: Pick<TableHost, 'clock' | 'selfName'>
+  readonly host: Pick<CoordinationHost, 'clock' | 'selfName'>
   readonly council: Pick<Council, 'term'>
   readonly writes: EarlierWrites
 }

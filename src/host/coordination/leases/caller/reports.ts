@@ -5,8 +5,8 @@
 import { backOffMs } from '../../../../core/base/back-off.ts'
 import { type Settle, WaitGroup, wait } from '../../../base/async/waiting.ts'
 import type { StoredRows } from '../../../state/storage/stored-rows.ts'
-import type { TableHost } from '../../hand-over/table.ts'
-import { ASK_MS, PAUSE_MS_MAX, PAUSE_MS_MIN } from '../../hand-over/times.ts'
+import type { CoordinationHost } from '../../base/host.ts'
+import { ASK_MS, PAUSE_MS_MAX, PAUSE_MS_MIN } from '../../base/times.ts'
 import type { Claim } from '../protocol/claims.ts'
 import { CLAIM_TABLE } from '../voter/stored-claims.ts'
 import { type BallotParts, holdRound } from './ballot.ts'
@@ -19,11 +19,11 @@ const SHORT_TTL_MS = 1000
 export class Reports {
   /** The number of claims that no quorum has confirmed yet. */
   open = 0
-  readonly #parts: BallotParts & { readonly host: TableHost }
+  readonly #parts: BallotParts & { readonly host: CoordinationHost }
   readonly #rows: StoredRows
   readonly #pauses: WaitGroup
 
-  constructor(parts: BallotParts & { readonly host: TableHost }, rows: StoredRows) {
+  constructor(parts: BallotParts & { readonly host: CoordinationHost }, rows: StoredRows) {
     this.#rows = rows
     this.#parts = parts
     this.#pauses = new WaitGroup(parts.host.clock)

@@ -6,10 +6,10 @@
 
 import type { Millis } from '../../../../core/index.ts'
 import type { EarlierWrites } from '../../../messaging/messages/earlier-writes.ts'
+import type { CoordinationHost } from '../../base/host.ts'
+import { ASK_MS } from '../../base/times.ts'
 import type { Council } from '../../council/council.ts'
 import type { Tokens } from '../../council/tokens.ts'
-import type { TableHost } from '../../hand-over/table.ts'
-import { ASK_MS } from '../../hand-over/times.ts'
 import { type Claim, isFinished, type Stage } from '../protocol/claims.ts'
 import type { OpenRun, Runs } from '../protocol/runs.ts'
 import type { Trace, Traces } from '../protocol/traces.ts'
@@ -20,7 +20,7 @@ import type { Call } from './call.ts'
 import type { Reports } from './reports.ts'
 
 export interface RunParts {
-  readonly host: TableHost
+  readonly host: CoordinationHost
   readonly client: VoterClient
   readonly council: Council
   readonly reports: Reports

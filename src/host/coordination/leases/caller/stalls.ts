@@ -2,12 +2,12 @@
 
 import { MINUTE_MS } from '../../../../core/base/log-gate.ts'
 import type { Millis } from '../../../../core/index.ts'
+import { ExpiringRows } from '../../../base/expiring-rows.ts'
 import { warnEachMinute } from '../../../base/warning-limit.ts'
 import { jobNameOf, type Stall } from '../../../reports/activity/jobs.ts'
 import { NAMES_MAX } from '../../../reports/activity/rows.ts'
+import type { CoordinationHost } from '../../base/host.ts'
 import type { Council } from '../../council/council.ts'
-import { ExpiringRows } from '../../hand-over/expiring-rows.ts'
-import type { TableHost } from '../../hand-over/table.ts'
 import type { Outcome } from './attempt.ts'
 import type { Call } from './call.ts'
 import { type NoQuorum, noQuorumText } from './misses.ts'
@@ -31,11 +31,11 @@ interface StallRow {
 }
 
 export class Stalls {
-  readonly #host: TableHost
+  readonly #host: CoordinationHost
   readonly #council: Pick<Council, 'problem'>
   readonly #rows = new ExpiringRows<StallRow>(NAMES_MAX)
 
-  constructor(host: TableHost, council: Pick<Council, 'problem'>) {
+  constructor(host: CoordinationHost, council: Pick<Council, 'problem'>) {
     this.#council = council
     this.#host = host
   }

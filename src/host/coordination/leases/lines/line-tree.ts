@@ -2,8 +2,8 @@
 // tree with the first seat as its root. All other members spread over that tree.
 
 import { Rendezvous } from '../../../base/rendezvous.ts'
-import { FEW } from '../../hand-over/roster.ts'
-import type { TableHost } from '../../hand-over/table.ts'
+import type { CoordinationHost } from '../../base/host.ts'
+import { FEW } from '../../base/roster.ts'
 
 const FAN_OUT = 8
 const PARENTS = 3
@@ -13,7 +13,7 @@ const PARENTS = 3
  * different views of one term form no cycle.
  */
 export function parentsOf(
-  { roster, selfName }: TableHost,
+  { roster, selfName }: CoordinationHost,
   seats: readonly string[],
   key: string,
 ): readonly string[] {

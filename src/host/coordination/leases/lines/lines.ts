@@ -12,9 +12,9 @@ import { answerWaitMs } from '../../../../core/base/waits.ts'
 import type { Millis } from '../../../../core/index.ts'
 import type { Alarm } from '../../../base/clock.ts'
 import { fieldsOf, textOf } from '../../../base/fields.ts'
+import type { CoordinationHost } from '../../base/host.ts'
+import { ASK_MS, PAUSE_MS_MAX, PAUSE_MS_MIN, RENEW_SHARE } from '../../base/times.ts'
 import type { Council } from '../../council/council.ts'
-import type { TableHost } from '../../hand-over/table.ts'
-import { ASK_MS, PAUSE_MS_MAX, PAUSE_MS_MIN, RENEW_SHARE } from '../../hand-over/times.ts'
 import { KEY_LENGTH_MAX } from '../protocol/claim-messages.ts'
 import { type Claim, isFinished } from '../protocol/claims.ts'
 import { parentsOf } from './line-tree.ts'
@@ -53,7 +53,7 @@ interface Line {
 }
 
 export interface LinesParts {
-  readonly host: TableHost
+  readonly host: CoordinationHost
   readonly council: Pick<Council, 'doubt' | 'isSeat' | 'seatsFor' | 'term'>
   readonly claimOf: (key: string) => Claim | undefined
   /** Receives the run for which a root waits. */
@@ -63,7 +63,7 @@ export interface LinesParts {
 export class Lines {
   /** How long a turn of this node may take, judged by its last vote. The shortest round trip hides jitter and load. */
   ownTurnMs: Millis = 0
-  readonly #host: TableHost
+  readonly #host: CoordinationHost
   readonly #council: LinesParts['council']
   readonly #claimOf: (key: string) => Claim | undefined
   readonly #onBlocked: (claim: Claim) => void

@@ -3,9 +3,9 @@
 
 import type { Millis } from '../../../../core/index.ts'
 import { fieldsOf, listOf, numberOf, textOf } from '../../../base/fields.ts'
+import { LEASE_MS } from '../../base/times.ts'
 import { readCount, readOptionalTerm } from '../../council/messages.ts'
 import type { Term } from '../../council/term.ts'
-import { LEASE_MS } from '../../hand-over/times.ts'
 import { type Claim, hasBegun, type KeyOfRun } from './claims.ts'
 import { type Cursors, readNews, readTraces, type TraceNews } from './traces.ts'
 

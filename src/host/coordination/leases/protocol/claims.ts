@@ -9,7 +9,7 @@
 
 import type { Millis } from '../../../../core/index.ts'
 import type { Budget } from '../../../base/budget.ts'
-import { ExpiringRows } from '../../hand-over/expiring-rows.ts'
+import { ExpiringRows } from '../../../base/expiring-rows.ts'
 import type { Trace } from './traces.ts'
 
 /** `tentative`: the run may still give up. `done`: the key stays taken whatever happens to its holder. */

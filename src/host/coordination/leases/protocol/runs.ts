@@ -1,7 +1,7 @@
 // The runs of this process, as other members may ask about them: those that are open, and the last that have ended.
 
 import type { Millis } from '../../../../core/index.ts'
-import { ExpiringRows } from '../../hand-over/expiring-rows.ts'
+import { ExpiringRows } from '../../../base/expiring-rows.ts'
 import type { Claim } from './claims.ts'
 
 const FINISHED_MS = 600_000

@@ -8,8 +8,8 @@ import { silenceMs } from '../../../../core/base/waits.ts'
 import type { Millis } from '../../../../core/index.ts'
 import type { Message } from '../../../api/messages-api.ts'
 import { inMicrotask } from '../../../base/async/waiting.ts'
+import type { CoordinationHost } from '../../base/host.ts'
 import type { Council } from '../../council/council.ts'
-import type { TableHost } from '../../hand-over/table.ts'
 import {
   type ClaimRequest,
   keysOfBids,
@@ -37,13 +37,13 @@ interface Batch {
 export type AnswerOwn = (requests: readonly ClaimRequest[]) => Reply
 
 export class VoterClient {
-  readonly #host: TableHost
+  readonly #host: CoordinationHost
   readonly #council: Council
   readonly #traces: Traces
   readonly #answerOwn: AnswerOwn
   #batchByMember = new Map<string, Batch>()
 
-  constructor(host: TableHost, council: Council, traces: Traces, answerOwn: AnswerOwn) {
+  constructor(host: CoordinationHost, council: Council, traces: Traces, answerOwn: AnswerOwn) {
     this.#host = host
     this.#council = council
     this.#traces = traces

@@ -16,7 +16,7 @@ import type { WireSettings } from '../../../../core/wire/index.ts'
 import type { Alarm, Clock } from '../../../base/clock.ts'
 import type { Dialler } from '../../../base/transport.ts'
 import { DepartedLink } from '../../../network/links/departed-link.ts'
-import { LEASE_MS, RENEW_SHARE } from '../../hand-over/times.ts'
+import { LEASE_MS, RENEW_SHARE } from '../../base/times.ts'
 import { type Claim, DEPARTED } from '../protocol/claims.ts'
 import { CANDIDATES_MAX, readAnswer, writeReport } from './trustee-messages.ts'
 

@@ -8,9 +8,9 @@
 import { isDepartedName } from '../../../../core/base/departed-name.ts'
 import type { Address, Config } from '../../../../core/index.ts'
 import type { Alarm } from '../../../base/clock.ts'
+import { ExpiringRows } from '../../../base/expiring-rows.ts'
+import type { CoordinationHost } from '../../base/host.ts'
 import type { Council } from '../../council/council.ts'
-import { ExpiringRows } from '../../hand-over/expiring-rows.ts'
-import type { TableHost } from '../../hand-over/table.ts'
 import { CLAIMS_MAX, type Claim } from '../protocol/claims.ts'
 import type { VoterClient } from '../protocol/voter-client.ts'
 import { CANDIDATES_MAX, readReport, TRUSTEE_REQUEST, writeAnswer } from './trustee-messages.ts'
@@ -20,7 +20,7 @@ const CONNECTED_REQUEST = 'hearsay:once-connected'
 const RECONNECT_MS = 1900
 
 export interface TrusteeParts {
-  readonly host: TableHost
+  readonly host: CoordinationHost
   readonly client: VoterClient
   readonly council: Council
   /** Brings a claim to a quorum, for as long as it is wanted. */
@@ -121,7 +121,7 @@ export class Trustee {
 }
 
 /** The members that can be trustees of a process. Each process begins with others. */
-export function candidatesOf({ roster }: TableHost, process: string): Map<string, Address> {
+export function candidatesOf({ roster }: CoordinationHost, process: string): Map<string, Address> {
   const views = roster.nearest(process, CANDIDATES_MAX).flatMap((name) => roster.view(name) ?? [])
   return new Map(views.map(({ name, address }) => [name, address]))
 }

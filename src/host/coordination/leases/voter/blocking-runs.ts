@@ -7,7 +7,7 @@
 import type { Millis } from '../../../../core/index.ts'
 import type { Clock } from '../../../base/clock.ts'
 import { Deadlines, type Expiring } from '../../../base/deadline.ts'
-import { LEASE_MS } from '../../hand-over/times.ts'
+import { LEASE_MS } from '../../base/times.ts'
 import { type Claim, DEPARTED, hasBegun, isFinished } from '../protocol/claims.ts'
 
 /** A run that has not reported its begin is checked after this time. Locks report only with their first renewal. */

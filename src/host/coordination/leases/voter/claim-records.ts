@@ -1,9 +1,9 @@
 // The claims and traces of this node in the form in which the council copies them to the seats of a new term.
 
 import { fieldsOf } from '../../../base/fields.ts'
+import type { CoordinationHost } from '../../base/host.ts'
 import type { Records } from '../../council/envoy.ts'
 import { PAGE_ROWS_MAX, type Page } from '../../council/messages.ts'
-import type { TableHost } from '../../hand-over/table.ts'
 import { readClaim, writeClaim } from '../protocol/claim-messages.ts'
 import type { Claim, Claims } from '../protocol/claims.ts'
 import type { Runs } from '../protocol/runs.ts'
@@ -11,7 +11,7 @@ import { readAge, readBucket, readTrace, type Traces } from '../protocol/traces.
 import type { UnreportedRuns } from './unreported-runs.ts'
 
 export interface ClaimRecordsParts {
-  readonly host: TableHost
+  readonly host: CoordinationHost
   readonly claims: Claims
   readonly runs: Runs
   readonly traces: Traces

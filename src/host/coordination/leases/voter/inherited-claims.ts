@@ -5,10 +5,10 @@
 
 import { silenceMs } from '../../../../core/base/waits.ts'
 import { fieldsOf } from '../../../base/fields.ts'
+import type { CoordinationHost } from '../../base/host.ts'
+import { ASK_MS } from '../../base/times.ts'
 import type { Council } from '../../council/council.ts'
 import { type Answer, COUNCIL_REQUEST, PAGE_ROWS_MAX, readAnswer } from '../../council/messages.ts'
-import type { TableHost } from '../../hand-over/table.ts'
-import { ASK_MS } from '../../hand-over/times.ts'
 import { readClaim } from '../protocol/claim-messages.ts'
 import type { Claims } from '../protocol/claims.ts'
 
@@ -18,7 +18,7 @@ const FAILURES_MAX = 2
 export interface InheritedClaimsParts {
   readonly claims: Claims
   readonly council: Pick<Council, 'isSeat' | 'term'>
-  readonly host: TableHost
+  readonly host: CoordinationHost
 }
 
 /** Asks a seat. A node that knows no term learns one from any member, whose keys serve if no seat answers. */

@@ -5,8 +5,8 @@
 import type { Millis } from '../../../../core/index.ts'
 import { fieldsOf } from '../../../base/fields.ts'
 import type { EarlierWrites } from '../../../messaging/messages/earlier-writes.ts'
+import type { CoordinationHost } from '../../base/host.ts'
 import type { Council } from '../../council/council.ts'
-import type { TableHost } from '../../hand-over/table.ts'
 import { readClaim, writeClaim } from '../protocol/claim-messages.ts'
 import { type Claim, type Claims, DEPARTED, isFinished } from '../protocol/claims.ts'
 import type { Runs } from '../protocol/runs.ts'
@@ -28,7 +28,7 @@ interface Answer {
 const NO_ANSWER: Answer = { news: undefined }
 
 export interface RunNewsParts {
-  readonly host: TableHost
+  readonly host: CoordinationHost
   readonly claims: Claims
   readonly council: Council
   readonly runs: Runs

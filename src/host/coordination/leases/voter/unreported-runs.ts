@@ -4,7 +4,7 @@
 // A claim that the win of a later run has removed is no loss while its holder lives. That is usually the bid of a slow
 // loser, whose withdrawal is on its way.
 
-import type { TableHost } from '../../hand-over/table.ts'
+import type { CoordinationHost } from '../../base/host.ts'
 import { type Claim, type Claims, isFinished, type KeyOfRun } from '../protocol/claims.ts'
 import type { Traces } from '../protocol/traces.ts'
 
@@ -12,7 +12,7 @@ import type { Traces } from '../protocol/traces.ts'
 const CHECKED_SIZE_MIN = 1024
 
 export interface UnreportedRunsParts {
-  readonly host: Pick<TableHost, 'clock' | 'roster'>
+  readonly host: Pick<CoordinationHost, 'clock' | 'roster'>
   readonly claims: Claims
   readonly traces: Traces
 }

@@ -1,4 +1,4 @@
-// The durations that leases and the hand-over share.
+// The durations that the parts of coordination have in common.
 
 /** A member that does not answer in this time counts as silent. */
 export const ASK_MS = 2000

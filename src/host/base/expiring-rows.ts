@@ -1,8 +1,8 @@
 // A bounded table of rows that expire. It removes rows in batches, so the average cost of an
 // operation does not depend on how full the table is.
 
-import type { Millis } from '../../../core/index.ts'
-import { type Budget, COST_BYTES } from '../../base/budget.ts'
+import type { Millis } from '../../core/index.ts'
+import { type Budget, COST_BYTES } from './budget.ts'
 
 /** A table is searched for expired rows when it has doubled to at least this size, or after this time. */
 const PURGE_SIZE_MIN = 1024
