@@ -77,7 +77,7 @@ const onSource: Record<string, ProjectConfig> = {
 export default defineConfig(({ mode }) => ({
   plugins: [bindImports],
   test: {
-    setupFiles: ['test/property-seed.ts', 'test/own-state.ts'],
+    setupFiles: ['test/property-seed.ts', 'test/own-state.ts', 'test/check-invariants.ts'],
     // By default Vitest keeps one processor for itself, and hardly uses it.
     maxWorkers: availableParallelism(),
     // Simulations make many short-lived objects; a larger young generation collects them less often.

@@ -7,6 +7,7 @@ import type { Assembly } from './assembly.ts'
 import { ENDED, onAbort } from './base/async/on-abort.ts'
 import { OpenListeners } from './base/async/open-listeners.ts'
 import { Deadlines } from './base/deadline.ts'
+import { watchInvariants } from './base/invariant.ts'
 import { codeOf, isError, messageOf } from './base/thrown.ts'
 import { type LeavingParts, type Leftover, leaveCluster } from './leaving.ts'
 import { passNotice, repeatJoins } from './notices.ts'
@@ -18,6 +19,7 @@ export class Runtime {
   readonly closed: Promise<Error | undefined>
   #resolveClosed: (error: Error | undefined) => void = () => {}
   #ignoreSignal: (() => void) | undefined
+  readonly #ignoreInvariants = watchInvariants(this)
   #leaving: Promise<Leftover | undefined> | undefined
   #closing: Promise<void> | undefined
   /** Why the last member could not store its last changes. */
@@ -28,7 +30,7 @@ export class Runtime {
     this.closed = new Promise((resolve) => {
       this.#resolveClosed = resolve
     })
-    parts.failed.on((error) => this.#fail(error))
+    parts.failed.on((error) => this.fail(error))
   }
 
   start(): void {
@@ -70,7 +72,7 @@ export class Runtime {
       readiness.valuesArrived()
     } catch (error) {
       if (this.#closing !== undefined) return
-      if (codeOf(error) !== 'HEARSAY_DATA_DIR') return this.#fail(error)
+      if (codeOf(error) !== 'HEARSAY_DATA_DIR') return this.fail(error)
       if (!this.#parts.waitUntilReady)
         logger.error({}, `this node has stopped: ${messageOf(error)}`)
       void this.#end(error as Error)
@@ -144,6 +146,7 @@ export class Runtime {
 
   async #shutdown(error: Error | undefined): Promise<void> {
     const { clock, inOrder, storage, told, tunnels } = this.#parts
+    this.#ignoreInvariants()
     this.#ignoreSignal?.()
     this.#ended.abort(ENDED)
     told?.stop()
@@ -159,7 +162,8 @@ export class Runtime {
     this.#resolveClosed(error)
   }
 
-  #fail(cause: unknown): void {
+  /** Ends the node after an internal error. */
+  fail(cause: unknown): void {
     const error = isError(cause) ? cause : new Error(String(cause))
     this.#parts.logger.error({ err: error }, 'internal error; this node has stopped')
     void this.#end(error)
