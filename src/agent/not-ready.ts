@@ -4,6 +4,6 @@ import type { Node } from '../host/api/node-api.ts'
 
 export function notReadyText(node: Node): string {
   return node.members().length > 1
-    ? 'has found members, but is not accepted or lacks the shared values; hearsay doctor has the cause'
+    ? 'has found members, but is not accepted or lacks the shared values; its log has the cause'
     : 'has not joined a cluster yet'
 }

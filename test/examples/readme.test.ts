@@ -54,7 +54,7 @@ test('the programs of the README, its demonstration and an agent run beside each
     .poll(() => hearsay('members', '--addr', 'watcher', '-o', 'name'))
     .toContain(`${name}\n`)
   first.signal('SIGINT')
-  await second.prints(/hearsay remove/)
+  await second.prints(/then restart it/)
   await expect(hearsay('remove', name, '--yes')).rejects.toThrow('--label')
   await expect.poll(() => hearsay('remove', name, '--yes', '--addr', 'watcher')).toBeDefined()
 

@@ -64,7 +64,7 @@ test('a killed and a frozen member are told apart, each with the next step', asy
   await page.locator('.tile.failed').nth(1).waitFor()
   await page.getByRole('link', { name: 'eve', exact: true }).click()
   await headline(page, /eve failed .*: its process is gone, its host is up/)
-  expect(await page.locator('.next').textContent()).toContain('hearsay remove eve')
+  expect(await page.locator('.next').textContent()).toContain('check its exit code')
   expect(await page.locator('.answers').textContent()).toContain('The host refuses the connection')
   expect(await violations(page)).toEqual([])
   await page.goBack()

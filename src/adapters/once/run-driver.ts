@@ -33,14 +33,14 @@ const GRANTED: RunEvent = { kind: 'granted' }
 const REVOKED: RunEvent = { kind: 'revoked' }
 /** A free key does not show that its holder has ended, so no line may simply order a run. */
 const CHECK_FIRST =
-  'if its process still lives, it may finish the run, so check that and `hearsay jobs` before you run it by hand'
+  'if its process still lives, it may finish the run, so check that and the result of the job before you run it by hand'
 const TEXT_BY_LOSS = {
   'no-take-over': `a scheduled job was cut off on another member; ${CHECK_FIRST}`,
   'keeps-failing': `a scheduled job was cut off again and again, and is given up; it may end or block its process, and ${CHECK_FIRST}`,
   unscheduled: `a scheduled job was cut off on another member, and no process that schedules it is left; ${CHECK_FIRST}`,
 }
 const FORGOTTEN =
-  'this member was paused or had no quorum for minutes, and neither repeats nor reports a scheduled run of that time; check its result with `hearsay jobs`'
+  'this member was paused or had no quorum for minutes, and neither repeats nor reports a scheduled run of that time; check whether the job has done its work'
 
 export interface DriverParts {
   readonly host: JobNode

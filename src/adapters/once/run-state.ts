@@ -83,7 +83,7 @@ const REPEATS_MAX = 100
 /** A wait rejects with these codes when this node stops. */
 export const STOP_CODES: readonly unknown[] = ['HEARSAY_LEFT', 'HEARSAY_CLOSED']
 const TOO_LATE =
-  'this tick, or the decision on it, came so late that its run, or ten later ones, have begun elsewhere; see `hearsay jobs`, and compare the clocks'
+  'this tick, or the decision on it, came so late that its run, or ten later ones, have begun elsewhere; check the load of this member, and compare the clocks'
 
 export function firstState(role: Role, takeOver: boolean, hasInterval: boolean): RunState {
   const at: Step = { step: role === 'runs' ? 'compare' : 'watch' }

@@ -151,7 +151,7 @@ export class OtherServers {
 }
 
 function warnOfOmission(name: string): void {
-  const detail = `${name} does not answer, so results lack its clients; run hearsay why ${name}`
+  const detail = `${name} does not answer, so results lack its clients; check its load and its network`
   warn('Socket.IO leaves out a worker that may still run', detail)
 }
 

@@ -43,7 +43,7 @@ async function askAgent(
     const wasAsked = context.flags.addr !== undefined
     if (wasAsked) throw error
     const fix =
-      'hearsay agent --dev (add the label and bind of your program, as in --label shop --bind localhost), then hearsay doctor again'
+      'hearsay agent --dev (add the label and bind of your program, as in --label shop --bind localhost), or call serveAgent(node) in your program; then hearsay doctor again'
     return {
       name: undefined,
       findings: [note('agent', 'no agent runs on this machine, so only the host was checked', fix)],

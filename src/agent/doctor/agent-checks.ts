@@ -65,7 +65,7 @@ export function addressReasonOf(node: Node): string {
 
 /** Explains why a node that has found members is not ready. */
 function checkReady(node: Node): Promise<readonly Finding[]> {
-  const fix = 'run hearsay doctor on another member as well'
+  const fix = 'read the log of another member as well'
   return node.ready({ timeoutMs: WAIT_MS }).then(
     () => [],
     (error: unknown) => [broken('ready', visible(reasonOf(error), 600), fix)],

@@ -33,7 +33,7 @@ export const errorTable = {
       silent: {
         cause: 'Too few members answered the vote in time.',
         retry: 'Safe: your callback did not run.',
-        next: 'Run `hearsay doctor`, and look for blocked or unreachable members.',
+        next: 'Look for blocked or unreachable members.',
       },
       lost: {
         cause: 'The lease or `ttlMs` ended while your callback ran.',
@@ -45,7 +45,7 @@ export const errorTable = {
           'Too few members confirmed a write or broadcast in time, the writes of a lock, or the data of a node that called `leave()`.',
         retry:
           'Only if idempotent: the call has taken effect on this node, and spreads for as long as the node runs.',
-        next: 'Run `hearsay doctor`, and look for [members that lack the value](troubleshooting/values.md).',
+        next: 'Look for [members that lack the value](troubleshooting/values.md).',
       },
       unserved: {
         cause: 'The request was never sent, or it still waited for its shard key or its turn.',
@@ -109,7 +109,7 @@ export const errorTable = {
       silent: {
         cause:
           'This member reaches too few voters, a member runs an incompatible release, or fewer members live than `quorum` asks for.',
-        next: 'Run `hearsay doctor`, and check the network and [the hosts of the voters](guarantees/partitions.md#when-half-of-the-voters-vanish).',
+        next: 'Check the network and [the hosts of the voters](guarantees/partitions.md#when-half-of-the-voters-vanish).',
       },
     },
   },
@@ -239,7 +239,7 @@ export const errorTable = {
     cause: 'Clock skew: the clocks of the members differ too much to order writes.',
     retry:
       'Correct the clock first. Then read the value before you repeat a write that is not idempotent.',
-    next: 'Run `hearsay doctor`, and [synchronise the clocks](state/consistency.md#clock-skew) with NTP.',
+    next: '[Synchronise the clocks](state/consistency.md#clock-skew) with NTP.',
   },
   HEARSAY_NOT_SHARING: {
     cause: 'A node with the option `meta` cannot write shared values.',

@@ -86,7 +86,7 @@ export function lateText(
   if (problems.length === 0) return `no other member was found yet; seeds tried: ${listed(seeds)}`
   const next = round.unresolved.some(({ isAbsent }) => isAbsent)
     ? FIRST_INSTANCE_HINT
-    : `run hearsay doctor on both sides to find the cause${isVacant(round) ? FIRST_DEPLOYMENT_HINT : ''}`
+    : `check that they run with this label and key, and that their gossip port is open for TCP and UDP${isVacant(round) ? FIRST_DEPLOYMENT_HINT : ''}`
   return `could not join any member: ${listed(problems, '; ')}; ${next}`
 }
 

@@ -4,7 +4,7 @@
 
 import type { Evidence, Millis } from '../../core/index.ts'
 import type { Member, Why } from '../api/event-api.ts'
-import { removalAdvice } from '../base/removal-advice.ts'
+import { removalSteps } from '../base/removal-advice.ts'
 import { SLOW_FIX, SLOWED_CALLS } from '../base/slow-texts.ts'
 import { spanText } from '../base/span-text.ts'
 import { protocolsOf } from '../network/links/path-log.ts'
@@ -213,14 +213,14 @@ function nextStep(member: Member, evidence: readonly Evidence[]): string {
   const stream = lastStream(evidence)
   if (stream === undefined && evidence.at(-1)?.kind === 'told-dead') {
     const by = evidence.at(-1)?.by
-    return `Next: run hearsay why ${member.name} on the machine of ${by}, which has the evidence.`
+    return `Next: check its host and its log. ${by} has declared it failed, and has the evidence.`
   }
   if (stream?.outcome === 'refused') {
-    return `Next: check its exit code and its log, then restart it. Only if it will never return: hearsay remove ${member.name}`
+    return 'Next: check its exit code and its log, then restart it.'
   }
   if (stream?.outcome === 'silent') {
     return `Next: check its log, CPU and memory on its host. If it does not recover, restart it.`
   }
   if (stream?.outcome === 'answered') return `Next: allow UDP to and from ${member.address}.`
-  return `Next: check whether this host can reach ${member.address} by TCP and UDP. It may still run, so ${removalAdvice([member.name])}`
+  return `Next: check whether this host can reach ${member.address} by TCP and UDP. It may still run. To remove it, ${removalSteps([member.name])}`
 }

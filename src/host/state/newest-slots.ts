@@ -91,7 +91,7 @@ export class NewestSlots {
     const answers = await this.#askMembers(places, rest)
     const fetch = async (mark: WriteMark, from: string) => {
       if ((await writes.arrival(mark, from, timeoutMs)) === 'here') return
-      const text = `${from} has an earlier write of ${mark.name} to the key, which has not arrived here; check both with hearsay doctor`
+      const text = `${from} has an earlier write of ${mark.name} to the key, which has not arrived here; check the load and the network of both`
       throw new HearsayError('HEARSAY_TIMEOUT', text)
     }
     const lacking = answers.flatMap(({ from, marks }) =>
@@ -127,7 +127,7 @@ export class NewestSlots {
         for (const cancel of cancels) cancel()
       }
     }
-    const late = () => `${[...silent].join(', ')} gave no answer; check with hearsay why`
+    const late = () => `${[...silent].join(', ')} gave no answer; check their load and the network`
     return wait({ clock, waiting: rest(), what: 'asking for earlier writes', late, begin })
   }
 

@@ -133,7 +133,7 @@ export class StateCommands implements StateAsker {
     if (acked >= needed) return this.#stored(calls, command, { acked, needed })
     const why =
       lacking.length >= Math.min(needed - acked, NAMED_MAX)
-        ? `check ${lacking.join(', ')} with hearsay why`
+        ? `check the load and the network of ${lacking.join(', ')}`
         : 'too few members are alive'
     const held = `${acked} of ${needed} members hold it after ${Math.round(timeoutMs)} ms`
     return this.#fail(calls, command, unconfirmed(`${held}, and it goes on spreading; ${why}`))

@@ -155,6 +155,6 @@ function decidingOf(leads: readonly Lead[], writer: string): readonly Lead[] {
 
 function unanswered(leads: readonly Lead[]): HearsayError {
   const silent = leads.filter(({ ms }) => ms === undefined).map(({ from }) => from)
-  const text = `${silent.join(', ')} gave no answer on when it was made; check with hearsay why`
+  const text = `${silent.join(', ')} gave no answer on when it was made; check their load and the network`
   return new HearsayError('HEARSAY_TIMEOUT', text)
 }

@@ -168,7 +168,7 @@ describe('seeds', () => {
     await expect(ready).rejects.toMatchObject({
       code: 'HEARSAY_TIMEOUT',
       message: expect.stringMatching(
-        /not within 5000 ms: 1 alive; could not join any member: 10\.0\.0\.9:7946: refused.*doctor/,
+        /not within 5000 ms: 1 alive; could not join any member: 10\.0\.0\.9:7946: refused.*gossip port/,
       ),
     })
     expect(lines).toEqual([expect.stringMatching(/^warn no other member answers yet/)])

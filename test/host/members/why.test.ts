@@ -107,7 +107,7 @@ describe('the advice', () => {
   test('after a refused connection is to check the process', () => {
     const { advice } = why(failed, [stream('refused')])
     expect(advice).toContain('crashed or was killed')
-    expect(advice).toContain('hearsay remove db-1')
+    expect(advice).toContain('check its exit code')
   })
 
   test('after an answer by TCP is to allow UDP', () => {
@@ -116,7 +116,7 @@ describe('the advice', () => {
 
   test('without direct evidence is to ask the member that has it', () => {
     const told: Evidence = { ...by, kind: 'told-dead', incarnation: 1 }
-    expect(why(failed, [told]).advice).toContain('on the machine of api-2')
+    expect(why(failed, [told]).advice).toContain('api-2 has declared it failed')
   })
 
   test('for a slow reporting member names that member', () => {

@@ -2,7 +2,7 @@
 // A member cannot tell a lost host from a partition, so no advice here may be followed without looking.
 
 import { isLoopbackHost } from '../../../core/base/address.ts'
-import { removalAdvice } from '../../base/removal-advice.ts'
+import { removalSteps } from '../../base/removal-advice.ts'
 import type { Obstacle } from './roll-call-rule.ts'
 
 const NAMES_SHOWN = 5
@@ -16,7 +16,7 @@ export function obstacleText(obstacle: Obstacle): string {
     case 'absent':
       return absenceText(obstacle)
     case 'unheard':
-      return `the voters must be chosen anew, and ${shown(obstacle.names)} has not answered; check it with \`hearsay doctor\``
+      return `the voters must be chosen anew, and ${shown(obstacle.names)} has not answered; check its load and its TCP port`
     case 'seeds':
       return `the seeds list ${shown(obstacle.names)}, which gives no answer and may be granting keys behind a partition; check the network, or take an address that is down for good out of join`
     case 'no-listing':
@@ -47,7 +47,7 @@ function absenceText(absence: Extract<Obstacle, { kind: 'absent' }>): string {
   const itself = absence.isComplete
     ? 'Work goes on about a minute after join stops listing it. '
     : ''
-  return `${shown(names)} (at ${shown(addresses)}) fell silent, and may be granting keys behind a partition; check the network. ${itself}To go on at once, and ${removalAdvice(names.slice(0, REMOVED_MAX))}`
+  return `${shown(names)} (at ${shown(addresses)}) fell silent, and may be granting keys behind a partition; check the network. ${itself}To go on at once, ${removalSteps(names.slice(0, REMOVED_MAX))}`
 }
 
 function shown(names: readonly string[]): string {

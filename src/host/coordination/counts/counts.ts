@@ -52,7 +52,7 @@ const NO_KEEPER =
 const UNREPORTED =
   'hits of rate limits have passed, and no member has counted them, so their clients may pass that many more; check the network, and call leave() before a process ends'
 const STILL_MOVING =
-  'rate limit: the count has not reached its new owner; run `hearsay doctor` to find a slow member'
+  'rate limit: the count has not reached its new owner; look for a member that is blocked or overloaded'
 
 /** A change on its way to the owner. */
 interface Routed extends Change {

@@ -150,7 +150,8 @@ export class Broadcasting implements Part {
 
   #resultOf(outcome: Outcome, command: Command): { readonly id: string } {
     if (outcome.kind === 'event') return { id: eventIdText(outcome.event) }
-    if (outcome.kind === 'timeout') throw this.#unconfirmed('confirmed it', 'hearsay doctor')
+    if (outcome.kind === 'timeout')
+      throw this.#unconfirmed('confirmed it', 'their load and the network')
     throw errorFor(outcome, command)
   }
 

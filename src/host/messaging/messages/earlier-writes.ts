@@ -22,7 +22,7 @@ const WAIT_MS = 10_000
 const HELD_EVENTS_MAX = 100_000
 const OVERDUE_MAX = 1024
 const STALE =
-  'earlier writes of a member have not arrived, so a listener, job or section here may read old values; check that member with `hearsay why`'
+  'earlier writes of a member have not arrived, so a listener, job or section here may read old values; check the load and the network of that member'
 
 export interface EarlierWritesParts {
   readonly clock: Clock

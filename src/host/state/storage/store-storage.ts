@@ -309,7 +309,7 @@ export class StoreStorage implements Storage {
       throw new HearsayError('HEARSAY_DISK_FAILED', textOf(failure, 10_000))
     if (this.#writers.first === writer)
       this.#writers.standIn = standIn ? textOf(standIn) : undefined
-    return `${writer} writes to it for all members, and has not confirmed that; check it with hearsay doctor`
+    return `${writer} writes to it for all members, and has not confirmed that; check its load, its network and its log`
   }
 
   async close(): Promise<HearsayError | undefined> {

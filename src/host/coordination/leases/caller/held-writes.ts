@@ -81,7 +81,7 @@ export class HeldWrites {
         })
       if (lacking.length === 0) return
       if (clock.now() >= endMs || this.#pauses.ended !== undefined) {
-        const why = this.#pauses.ended?.message ?? 'check them with hearsay why'
+        const why = this.#pauses.ended?.message ?? 'check their load and the network'
         throw unconfirmed(
           `lock ${name}: ${lacking.join(', ')} did not confirm its writes (${why}); ${MAY_STAY}`,
         )

@@ -28,7 +28,7 @@ const MARGIN_SHARE = 0.1
 export const FRESH_SHARE = 1 - MARGIN_SHARE - RETRY_SHARE
 
 export const BARRED =
-  'other members may grant the key too, since the seeds no longer list this side of a partition; run `hearsay doctor`'
+  'other members may grant the key too, since the seeds no longer list this side of a partition; check the network, and what the name or function in join lists'
 
 export interface LeaseParts {
   readonly clock: Clock

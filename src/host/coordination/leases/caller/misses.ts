@@ -36,15 +36,15 @@ export const CROWDED: DelayCause = {
 }
 export const UNANSWERED: DelayCause = {
   reason: 'silent',
-  text: 'the members have not answered; check them with `hearsay doctor`',
+  text: 'the members have not answered; check their load and the network',
 }
 export const UNWRITTEN: DelayCause = {
   reason: 'silent',
-  text: 'the writes of an earlier holder have not arrived; check the members with `hearsay doctor`',
+  text: 'the writes of an earlier holder have not arrived; check its load and the network',
 }
 const UNDECIDED: DelayCause = {
   reason: 'silent',
-  text: 'the members did not decide in time who runs it; try again, and check their load with `hearsay doctor`',
+  text: 'the members did not decide in time who runs it; try again, and check their load',
 }
 
 function busy(why: string): DelayCause {
@@ -59,7 +59,7 @@ export function noQuorumText({ reached, needed, why }: NoQuorum): string {
   if (why !== undefined) return why
   return reached < needed
     ? `too few members answered (${reached} of ${needed}); start members that accept connections, or check the network`
-    : 'enough members live, but too few of the voters answered; `hearsay doctor` names the cause'
+    : 'enough members live, but too few of the voters answered; check their load, and TCP between the members'
 }
 
 export function delayOf(miss: Miss): DelayCause {
