@@ -17,6 +17,7 @@ import { Sections } from './base/async/sections.ts'
 import { Emitter } from './base/emitter.ts'
 import type { Part } from './base/part.ts'
 import { Coordination } from './coordination/coordination.ts'
+import { problemOf } from './coordination/council/state.ts'
 import { Driver } from './driver.ts'
 import { guardedClock } from './guarded-clock.ts'
 import { FirstContact } from './members/first-contact.ts'
@@ -237,7 +238,7 @@ function stateOf(
     ...{ bindContext: parts.bindContext, config: parts.config, links: parts.links },
     writes: messenger.writes,
     lock: locks.lock,
-    lockProblem: () => leases.council.problem,
+    lockProblem: () => problemOf(leases.council.state),
     seesMajority: () => 2 * (peerNames().length + 1) > machine.clusterSize,
     reads: machine.state,
     request: messenger.request,

@@ -139,7 +139,7 @@ class Hearsay implements Node {
       onRequest: messenger.onRequest,
       now: () => clock.now(),
       remove: (name) => commands.ask({ kind: 'remove', name }, 'ok'),
-      removeVoter: (name) => parts.coordination.leases.council.remove(name),
+      removeVoter: (name) => parts.coordination.council.remove(name),
     }).remove
     this.keys = countedKeys(parts)
     const protocolTo = (name: string) => parts.tunnels.protocolTo(name)

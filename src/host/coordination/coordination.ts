@@ -21,6 +21,7 @@ import { Attendance, processIdOf } from './council/attendance.ts'
 import { Council, type CouncilParts } from './council/council.ts'
 import { reportOf } from './council/council-report.ts'
 import { announceMerge, isMerge } from './council/merge-event.ts'
+import { isApart, problemOf } from './council/state.ts'
 import { Tokens } from './council/tokens.ts'
 import { Counts } from './counts/counts.ts'
 import { Tables } from './hand-over/tables.ts'
@@ -79,6 +80,7 @@ export class Coordination implements Part {
   readonly holders: Holders
   readonly singletons: Singletons
   readonly leases: Leases
+  readonly council: Council
   readonly openRuns: OpenRuns
   /** The last step before this node is ready. It never rejects. */
   readonly inheritClaims: () => Promise<void>
@@ -105,7 +107,7 @@ export class Coordination implements Part {
     })
     this.host = makeHost(parts)
     this.tables = new Tables(this.host)
-    const isCutOff = () => this.leases.council.isCutOff()
+    const isCutOff = () => isApart(this.council.state)
     this.counts = new Counts({ ...parts, tables: this.tables, isCutOff })
     const { inherit, leases } = makeLeases(this.host, parts)
     this.inheritClaims = inherit
@@ -122,6 +124,7 @@ export class Coordination implements Part {
       (name) => locks.lastBusyMs(name),
     )
     this.leases = leases
+    this.council = leases.council
     this.#parts = parts
     this.openRuns = new OpenRuns(this.tables, parts.rows, leases)
     const { histories } = this.openRuns
@@ -146,7 +149,7 @@ export class Coordination implements Part {
   }
 
   start(): void {
-    this.leases.council.start()
+    this.council.start()
   }
 
   /** Notes a change of a member. */
@@ -155,7 +158,7 @@ export class Coordination implements Part {
     this.ownership.memberChanged(member)
     this.#shards.memberChanged(member.name, change)
     this.tables.memberChanged(member, roster.memberChanged(member, change))
-    const hasNewRunId = this.leases.council.memberChanged(member, change)
+    const hasNewRunId = this.council.memberChanged(member, change)
     if (hasNewRunId && !roster.isFew) this.tables.memberChanged(member, true)
     this.leases.voter.memberChanged(member.name, hasNewRunId)
     if (member.name === selfName) clock.soon(() => this.singletons.tagsChanged())
@@ -169,7 +172,7 @@ export class Coordination implements Part {
   /** A parent in a line may have restarted. Among few members, the member table shows that soon. */
   connectionLost(name: string): void {
     this.#trustee.connectionLost(name)
-    this.leases.council.connectionLost(name)
+    this.council.connectionLost(name)
     if (!this.host.roster.isFew) this.leases.voter.memberChanged(name, false)
   }
 
@@ -187,7 +190,7 @@ export class Coordination implements Part {
   /** Asks jobs to stop, and begins to hand the rows of this node over. */
   enterFinishing(limits: LeaveLimits): void {
     this.leases.enterFinishing(limits)
-    this.leases.council.leave()
+    this.council.leave()
     this.counts.shares.stop()
     this.tables.leave()
   }
@@ -237,7 +240,7 @@ export class Coordination implements Part {
     const { links } = this.#parts
     const needless = { messages: 0, requests: 0 }
     for (const { to, messages } of links.queues()) {
-      const questions = this.leases.council.unanswered.get(to)
+      const questions = this.council.unanswered.get(to)
       if (questions === undefined || !links.paths.isLate(to)) continue
       needless.messages += messages - links.waitingFor(to).messages
       needless.requests += questions
@@ -275,7 +278,7 @@ export class Coordination implements Part {
     this.counts.close(error)
     this.#shards.close(error)
     this.tables.close()
-    this.leases.council.close()
+    this.council.close()
     this.leases.voter.close()
     this.leases.close(error)
   }
@@ -294,7 +297,7 @@ function makeShards(
   const shards = new Shards({ leases, providers, sets, reportAbsence }, parts.allowsSplit)
   keyed.keeper = shards
   providers.leases = {
-    problem: () => leases.council.problem,
+    problem: () => problemOf(leases.council.state),
     leaseMs: () => handlers.leaseMs ?? LEASE_MS,
   }
   return shards

@@ -18,6 +18,7 @@ import { JOIN_MS } from '../messaging/messages/join-gate.ts'
 import { PAUSE_MS_MAX, PAUSE_MS_MIN } from './base/times.ts'
 import { checkHolder } from './checks.ts'
 import { readOptionalTerm } from './council/messages.ts'
+import { problemOf } from './council/state.ts'
 import { isQuorum } from './council/term.ts'
 import { type Call, keyOf } from './leases/caller/call.ts'
 import { CallWait } from './leases/caller/call-wait.ts'
@@ -116,13 +117,13 @@ export class Holders {
         clock: host.clock,
         waiting: rest(),
         what: `holder ${call.name}`,
-        late: () => council.problem ?? UNANSWERED.text,
+        late: () => problemOf(council.state) ?? UNANSWERED.text,
         begin: (settle) => this.#find(call, untilMs, settle),
       })
       if (found !== undefined) return found
       council.doubt()
       const { timeoutMs = 0 } = rest()
-      if (timeoutMs === 0) throw group.ended ?? unanswered(call, council.problem)
+      if (timeoutMs === 0) throw group.ended ?? unanswered(call, problemOf(council.state))
       await group.pause(Math.min(timeoutMs, backOffMs(retries, PAUSE_MS_MIN, PAUSE_MS_MAX)), call)
     }
   }

@@ -209,6 +209,10 @@ export class Attendance {
     return [...this.#silentByAddress.values()]
   }
 
+  get silentCount(): number {
+    return this.#silentByAddress.size
+  }
+
   forget(address: string): void {
     this.#silentByAddress.delete(address)
   }

@@ -5,9 +5,10 @@ import type { CouncilReport } from '../../reports/activity/sources.ts'
 import type { Council } from './council.ts'
 import { obstacleText } from './obstacle-text.ts'
 
-export function reportOf({ term, cause }: Council, allowsSplit: boolean): CouncilReport {
-  // These two end by themselves within seconds, and are part of ordinary starts.
-  const isLasting = cause !== undefined && cause.kind !== 'starting' && cause.kind !== 'leases'
+export function reportOf({ state, term }: Council, allowsSplit: boolean): CouncilReport {
+  const cause = state.obstacle
+  // These end by themselves within seconds, and are part of ordinary starts.
+  const isLasting = cause !== undefined && !['starting', 'leases', 'unchecked'].includes(cause.kind)
   return {
     seats: term?.seats.map(({ name }) => name) ?? [],
     allowsSplit,

@@ -7,8 +7,8 @@ import type { Change, MemberView, Millis } from '../../../core/index.ts'
 import { Rendezvous } from '../../base/rendezvous.ts'
 import type { CoordinationHost } from '../base/host.ts'
 import { Acceptor } from './acceptor.ts'
-import { CutOff } from './cut-off.ts'
-import { ANSWER_MS, Envoy, type Records } from './envoy.ts'
+import { Contact } from './contact.ts'
+import { Envoy, type Records } from './envoy.ts'
 import { Fence } from './fence.ts'
 import { Listing, type ListingParts } from './listing.ts'
 import {
@@ -18,11 +18,11 @@ import {
   type Question,
   readQuestion,
 } from './messages.ts'
-import { obstacleText, uncheckedText } from './obstacle-text.ts'
 import { OWN_VERSION, ReleaseCheck } from './release-check.ts'
 import { type ReviewParts, registrarsOf } from './review.ts'
 import { Reviewer } from './reviewer.ts'
 import type { Obstacle } from './roll-call-rule.ts'
+import { type CouncilState, lacksVoters, stateOf } from './state.ts'
 import type { Seat, Term } from './term.ts'
 
 type Given = 'allowsSplit' | 'attendance' | 'commands' | 'config' | 'host' | 'machine' | 'tokens'
@@ -44,17 +44,20 @@ export class Council {
   readonly #parts: CouncilParts & ReviewParts
   readonly #host: CoordinationHost
   readonly #acceptor = new Acceptor()
-  readonly #cutOff: CutOff
+  readonly #contact: Contact
   readonly #fence: Fence
   readonly #releases: ReleaseCheck
   readonly #reviewer: Reviewer
   readonly #listeners: (() => void)[] = []
+  readonly #stateListeners: ((state: CouncilState) => void)[] = []
   readonly #startMs: Millis
   /** The members that have been sent the present term. */
   readonly #informed = new Set<string>()
   #ownSeat: Seat | undefined
   #ranking: Rendezvous | undefined
   #hasRestoredClaims = false
+  /** The kinds of the state and its obstacle, as the listeners know them. */
+  #toldState = ''
 
   constructor(parts: CouncilParts) {
     const { aloneAfterMs = Number.POSITIVE_INFINITY, attendance, host, records } = parts
@@ -65,6 +68,7 @@ export class Council {
       attendance.noteAge(name, ageMs)
       releases.noteAnswer(name, protocol)
       this.hear(term, token)
+      this.#followState()
     }
     const envoy = new Envoy({ host, acceptor, records, answer, onAnswer })
     const ask = (name: string) => envoy.ask(name, { op: 'poll' })
@@ -74,11 +78,14 @@ export class Council {
     this.#releases = releases
     this.#host = host
     this.#startMs = clock.now()
-    this.#cutOff = new CutOff(host, attendance)
-    this.#fence = new Fence({ host, attendance, listing, onMayEnd: () => this.doubt() })
+    const onNews = () => this.#followState()
+    this.#contact = new Contact({ host, attendance, onNews })
+    this.#fence = new Fence({ host, attendance, listing, onNews, onMayEnd: () => this.doubt() })
+    host.paths.onChange(onNews)
     this.#reviewer = new Reviewer({
       ...this.#parts,
       fence: this.#fence,
+      onNews,
       spread: () => this.#spread(),
       onChosen: (term, polled) => this.#announce(term, polled),
     })
@@ -95,18 +102,39 @@ export class Council {
     return this.#acceptor.term
   }
 
-  /** Why the last review has found no term that can decide. */
-  get obstacle(): Obstacle | undefined {
-    return this.#reviewer.obstacle
+  get state(): CouncilState {
+    const { term } = this
+    const facts = { hasTerm: term !== undefined, hasLostTie: false, obstacle: this.#obstacle }
+    return stateOf({ ...facts, ...this.#contact.reachOf(term) })
+  }
+
+  /** The first two end the leases of this node, so they come before the finding of a review. */
+  get #obstacle(): Obstacle | undefined {
+    const { others, unchecked } = this.#releases
+    if (this.#fence.isDropped) return { kind: 'fenced' }
+    if (others.size > 0) return { kind: 'outdated', names: [...others] }
+    if (this.#reviewer.obstacle !== undefined) return this.#reviewer.obstacle
+    const waits = unchecked.size > 0 && this.#checksReleases
+    return waits ? { kind: 'unchecked', names: [...unchecked] } : undefined
+  }
+
+  /** Calls the listener after each change of the kind of the state, or of its obstacle. */
+  onState(listener: (state: CouncilState) => void): void {
+    this.#stateListeners.push(listener)
+  }
+
+  /** Whether a member is suspected, has failed without a sign of its exit, or accepts no dials. Never this node. */
+  isSilent(name: string): boolean {
+    return this.#contact.isSilent(name)
   }
 
   get isSeat(): boolean {
     return this.#ownSeat !== undefined
   }
 
-  /** Whether some calls may have begun in an earlier term. */
-  get isFresh(): boolean {
-    return this.#host.clock.now() < this.#reviewer.adoptedMs + ANSWER_MS
+  /** For how long this node has known its term. */
+  get termAgeMs(): Millis {
+    return this.#host.clock.now() - this.#reviewer.adoptedMs
   }
 
   /** Whether the votes of this node count in its term. */
@@ -119,11 +147,6 @@ export class Council {
     )
   }
 
-  /** Others may grant keys without this council, so its holders must stop. */
-  get isBarred(): boolean {
-    return this.#fence.isDropped
-  }
-
   /** Whether a member of another release lives (release-check.ts). */
   get isMixed(): boolean {
     return this.#releases.others.size > 0
@@ -131,33 +154,6 @@ export class Council {
 
   get #checksReleases(): boolean {
     return this.isSeat || this.#host.roster.isFew
-  }
-
-  /** Whether the obstacle is likely to last for longer than a vote. */
-  get isStalled(): boolean {
-    const kind = this.obstacle?.kind
-    return this.isMixed || kind === 'absent' || kind === 'leases'
-  }
-
-  /** Whether this node is on a side of a partition that lacks the seats. Call it often, since it dials them. */
-  isCutOff(): boolean {
-    return this.#cutOff.check(this.term)
-  }
-
-  /** Whether most seats are silent. That shows seconds before an obstacle does, and needs no dial. */
-  get mayBeCutOff(): boolean {
-    return this.#cutOff.isPossible(this.term)
-  }
-
-  /** Why calls find no quorum, with the next step; undefined if that is unknown. */
-  get problem(): string | undefined {
-    const { unchecked } = this.#releases
-    if (this.cause !== undefined) return obstacleText(this.cause)
-    return this.#checksReleases && unchecked.size > 0 ? uncheckedText([...unchecked]) : undefined
-  }
-
-  get cause(): Obstacle | undefined {
-    return this.isMixed ? { kind: 'outdated', names: [...this.#releases.others] } : this.obstacle
   }
 
   /** The living seats, the first for this key in front. That seat orders the calls for the key. */
@@ -230,22 +226,42 @@ export class Council {
 
   /** Returns whether another process has taken the name. */
   memberChanged(member: MemberView, change: Change): boolean {
-    const { attendance, envoy } = this.#parts
+    const { attendance } = this.#parts
     const { name } = member
     const arrival = attendance.memberChanged(member, change)
     const hasRestarted = arrival === 'restarted'
-    const isSeat = this.term?.seats.some((seat) => seat.name === name) === true
-    if (isSeat) this.#ranking = undefined
+    if (this.term?.seats.some((seat) => seat.name === name)) this.#ranking = undefined
     this.#releases.memberChanged(member, arrival !== undefined)
-    if (change === 'suspect' || !member.hearsay) return hasRestarted
+    if (change === 'suspect') this.#contact.suspected(name)
+    else if (change !== 'failed') this.#contact.forget(name)
+    if (change !== 'suspect' && member.hearsay) this.#followMember(name, change, hasRestarted)
+    this.#followState()
+    return hasRestarted
+  }
+
+  #followMember(name: string, change: Change, hasRestarted: boolean): void {
+    const { attendance, envoy } = this.#parts
+    const isSeat = this.term?.seats.some((seat) => seat.name === name) === true
     if (hasRestarted || change !== 'update') this.#informed.delete(name)
     if (!this.#host.roster.lives(name)) envoy.forget(name)
     if (isSeat && this.term) attendance.checkQuorum(this.term, false)
-    if (isSeat || this.obstacle !== undefined) envoy.failures = 0
+    if (isSeat || this.#reviewer.obstacle !== undefined) envoy.failures = 0
     if (this.#checksReleases) this.#releases.run()
     if (change === 'failed' && isSeat) this.#fence.check()
     this.#reviewer.memberChanged()
-    return hasRestarted
+  }
+
+  #followState(): void {
+    if (this.#reviewer.state === 'closed') return
+    const { state } = this
+    const told = `${state.kind} ${state.obstacle?.kind}`
+    if (told === this.#toldState) return
+    // The term of a member without a seat may be old, and the present seats may be on its side.
+    const mayBeBehind = !this.#toldState.startsWith('cut-off') && !this.isSeat
+    this.#toldState = told
+    this.#contact.watch(lacksVoters(state))
+    for (const listener of this.#stateListeners) listener(state)
+    if (state.kind === 'cut-off' && mayBeBehind && this.#reviewer.state === 'running') this.doubt()
   }
 
   connectionLost(name: string): void {
@@ -257,7 +273,7 @@ export class Council {
     const { term, attempts } = this.#acceptor
     const seats = [...(term?.seats ?? []), ...attempts.flatMap((attempt) => attempt.seats)]
     const wasMissed = this.#parts.attendance.remove(name, seats)
-    if (wasMissed && this.obstacle !== undefined) this.doubt()
+    if (wasMissed && this.#reviewer.obstacle !== undefined) this.doubt()
     return wasMissed
   }
 
@@ -277,6 +293,7 @@ export class Council {
 
   close(): void {
     this.#reviewer.close()
+    this.#contact.close()
     this.#fence.close()
     this.#releases.close()
   }
@@ -354,6 +371,7 @@ export class Council {
 
   #changed(): void {
     for (const listener of this.#listeners) listener()
+    this.#followState()
   }
 
   #announce(term: Term, polled: Iterable<string>): void {

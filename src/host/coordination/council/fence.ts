@@ -14,6 +14,8 @@ export interface FenceParts {
   readonly host: CoordinationHost
   readonly attendance: Attendance
   readonly listing: Listing
+  /** Called when `isDropped` may have risen. */
+  readonly onNews: () => void
   /** Called after each look-up at which a roll call can end the fence. */
   readonly onMayEnd: () => void
 }
@@ -67,6 +69,7 @@ export class Fence {
     this.#alarm.set(host.clock.now() + LOOK_UP_MS)
     this.#missingSinceMs = isNeeded ? (this.#missingSinceMs ?? host.clock.now()) : undefined
     this.isDropped ||= this.#missingSinceMs !== undefined && listing.isBlind(this.#missingSinceMs)
+    if (this.isDropped) this.#parts.onNews()
     if ((isNeeded || this.#hasStrangers === undefined) && !this.#isLookingUp) void this.#lookUp()
   }
 
@@ -85,6 +88,7 @@ export class Fence {
     this.#isLookingUp = false
     if (listed === undefined || this.#seat === undefined) return
     this.#judge(listed, this.#seat)
+    this.#parts.onNews()
     if (this.isUp && this.mayEnd) this.#parts.onMayEnd()
   }
 

@@ -13,6 +13,10 @@ export function obstacleText(obstacle: Obstacle): string {
   switch (obstacle.kind) {
     case 'outdated':
       return `${shown(obstacle.names)} runs another release of hearsay, which may vote by another rule; this member gets no lock, job or shard key until all members run one release, so complete the upgrade or the rollback`
+    case 'unchecked':
+      return `${shown(obstacle.names)} has not answered, and its tags are too full to show its release; check its load and its TCP port, or shorten its tags`
+    case 'fenced':
+      return 'the name or function in join no longer lists this member, or gives no answer, so other members may be granting keys behind a partition; check the network and the name server'
     case 'absent':
       return absenceText(obstacle)
     case 'unheard':
@@ -28,11 +32,6 @@ export function obstacleText(obstacle: Obstacle): string {
     case 'only-leaves':
       return 'no living member accepts connections, so none can vote; start one without outboundOnly'
   }
-}
-
-/** For the members that release-check.ts still asks. */
-export function uncheckedText(names: readonly string[]): string {
-  return `${shown(names)} has not answered, and its tags are too full to show its release; check its load and its TCP port, or shorten its tags`
 }
 
 /** A loopback seed lists a whole range of ports. Most are unused, so one without a known member is not shown as a member. */

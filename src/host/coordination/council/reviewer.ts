@@ -41,6 +41,8 @@ const UNLISTED_MS_MAX = 600_000
 export interface ReviewerParts extends ReviewParts {
   readonly fence: Fence
   readonly records: Records
+  /** Called after each review. */
+  readonly onNews: () => void
   /** Sends the term to the members that should know it. */
   readonly spread: () => void
   readonly onChosen: (term: Term, polled: Iterable<string>) => void
@@ -266,6 +268,7 @@ export class Reviewer {
     }
     this.#plan()
     if (this.#isSeat && this.#rank === 0) this.#planUpkeep()
+    this.#parts.onNews()
   }
 
   #wantsOtherSeats(): boolean {

@@ -34,7 +34,10 @@ export interface SeedFacts {
 }
 
 export type Obstacle =
-  | { readonly kind: 'outdated' | 'unheard' | 'seeds'; readonly names: readonly string[] }
+  | {
+      readonly kind: 'outdated' | 'unchecked' | 'unheard' | 'seeds'
+      readonly names: readonly string[]
+    }
   | {
       readonly kind: 'absent'
       readonly names: readonly string[]
@@ -42,7 +45,7 @@ export type Obstacle =
       /** The wait ends when the seeds have dropped them. */
       readonly isComplete: boolean
     }
-  | { readonly kind: 'no-listing' | 'starting' | 'leases' | 'only-leaves' }
+  | { readonly kind: 'fenced' | 'no-listing' | 'starting' | 'leases' | 'only-leaves' }
 
 /** Undefined if the members that have answered may found a term. */
 export function judgeRollCall(facts: RollCallFacts): Obstacle | undefined {

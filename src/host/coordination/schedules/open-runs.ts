@@ -20,6 +20,7 @@ import { warnOnce } from '../../base/warning-limit.ts'
 import type { StoredRows } from '../../state/storage/stored-rows.ts'
 import type { CoordinationHost } from '../base/host.ts'
 import { ASK_MS } from '../base/times.ts'
+import { lacksVoters } from '../council/state.ts'
 import type { Tables } from '../hand-over/tables.ts'
 import type { Leases } from '../leases/caller/leases.ts'
 import { type Follower, Followers } from './followers.ts'
@@ -79,8 +80,8 @@ export class OpenRuns implements Part {
     this.table = new ScheduleTable(tables, rows, { onLeave, onNote })
     this.#unattended = new UnattendedRuns({ clock, leases, notes: this.table.notes, write })
     this.#isStored = rows.isStored
-    const areSeatsSilent = () => council.mayBeCutOff
-    const isCutOff = () => council.obstacle !== undefined || areSeatsSilent()
+    const areSeatsSilent = () => lacksVoters(council.state)
+    const isCutOff = () => council.state.obstacle !== undefined || areSeatsSilent()
     this.histories = new Histories({ areSeatsSilent, isCutOff, ...tables.host }, this.table)
     this.#holdParts = {
       clock,
@@ -88,7 +89,7 @@ export class OpenRuns implements Part {
       histories: this.histories,
       holds: this.#holds,
       isLeaving: () => this.table.handOver.isLeaving,
-      isCutOff: () => council.cause !== undefined,
+      isCutOff: () => council.state.obstacle !== undefined,
       write,
       exchange: (note) => this.#exchange(note),
       flush: () => rows.flush(),

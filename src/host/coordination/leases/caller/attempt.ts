@@ -11,6 +11,8 @@ import type { Millis, Random } from '../../../../core/index.ts'
 import type { Begin, WaitGroup } from '../../../base/async/waiting.ts'
 import type { Faults } from '../../../reports/faults/faults.ts'
 import { ASK_MS, LEASE_MS, PAUSE_MS_MAX, PAUSE_MS_MIN } from '../../base/times.ts'
+import { ANSWER_MS } from '../../council/envoy.ts'
+import { isLasting, problemOf } from '../../council/state.ts'
 import { type Claim, DEPARTED, hasBegun, isFinished } from '../protocol/claims.ts'
 import type { LostVote, Verdict } from './ballot.ts'
 import type { Call } from './call.ts'
@@ -142,8 +144,8 @@ export class Attempt {
       ? host.roster.names.size
       : Math.max(1, host.roster.names.size)
     const lacksMembers = voters < Math.max(1, this.#parts.minimumOf(call.quorum))
-    return lacksMembers || (call.isTry && council.isStalled)
-      ? { ...verdict, why: council.problem }
+    return lacksMembers || (call.isTry && isLasting(council.state))
+      ? { ...verdict, why: problemOf(council.state) }
       : undefined
   }
 
@@ -155,7 +157,7 @@ export class Attempt {
       return false
     if (isTry) {
       // In a new term, the rival may be the copy of a bid that is about to be withdrawn.
-      const isSure = this.#first !== 'refused' || !this.#parts.council.isFresh
+      const isSure = this.#first !== 'refused' || this.#parts.council.termAgeMs >= ANSWER_MS
       const answers = ANSWERS_OF_TRY[isSure ? this.#first : 'nothing']
       this.#firstLossMs ??= this.#parts.host.clock.now()
       const isOver = this.#parts.host.clock.now() >= this.#firstLossMs + answers * this.#answerMs
@@ -188,7 +190,7 @@ export class Attempt {
 
   #missOf(verdict: Verdict): Miss {
     const { council, host } = this.#parts
-    const why = council.problem
+    const why = problemOf(council.state)
     const isShort =
       verdict.kind === 'too-few' &&
       (why !== undefined ||

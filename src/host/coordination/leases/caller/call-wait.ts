@@ -14,6 +14,7 @@ import {
   type WaitGroup,
 } from '../../../base/async/waiting.ts'
 import type { Clock } from '../../../base/clock.ts'
+import { type CouncilState, problemOf } from '../../council/state.ts'
 import type { Call } from './call.ts'
 import { AWAITED, type DelayCause, timedOut, UNANSWERED } from './misses.ts'
 
@@ -41,7 +42,7 @@ export interface Delay {
 
 interface WaitParts {
   readonly host: { readonly clock: Clock }
-  readonly council: { readonly problem: string | undefined }
+  readonly council: { readonly state: CouncilState }
 }
 
 interface Step {
@@ -124,7 +125,7 @@ export class CallWait {
 
   get #cause(): DelayCause {
     // A call in a line has no vote of its own that would show this.
-    const { problem } = this.#council
+    const problem = problemOf(this.#council.state)
     if (problem !== undefined) return { reason: 'silent', text: problem }
     const { askedMs = Number.POSITIVE_INFINITY, cause = UNANSWERED } = this.#delay
     const nowMs = this.#clock.now()

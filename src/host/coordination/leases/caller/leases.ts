@@ -25,6 +25,7 @@ import type { StoredRows } from '../../../state/storage/stored-rows.ts'
 import type { CoordinationHost } from '../../base/host.ts'
 import { LEASE_MS, SETTLE_MS } from '../../base/times.ts'
 import type { Council } from '../../council/council.ts'
+import { isFenced, problemOf } from '../../council/state.ts'
 import type { Tokens } from '../../council/tokens.ts'
 import { type Claim, isFinished } from '../protocol/claims.ts'
 import type { Runs } from '../protocol/runs.ts'
@@ -343,7 +344,7 @@ export class Leases implements AttemptParts {
     this.#firstAskedMs ??= this.host.clock.now()
     this.council.doubt()
     await this.#termUntil(call, this.#firstAskedMs + SETTLE_MS)
-    if ((this.council.obstacle?.kind ?? 'starting') === 'starting')
+    if ((this.council.state.obstacle?.kind ?? 'starting') === 'starting')
       await this.#termUntil(call, this.#firstAskedMs + FIRST_TERM_MS)
   }
 
@@ -445,10 +446,10 @@ export class Leases implements AttemptParts {
 
   /** Renews all leases at the new seats, so that these learn of the release too. */
   #followCouncil(): void {
-    const { isBarred, isMixed, problem = BARRED, term } = this.council
+    const { isMixed, state, term } = this.council
     if (term !== undefined) for (const resolve of this.#awaitingTerm) resolve()
     for (const lease of [...this.held]) {
-      if (isBarred || isMixed) lease.lose(isMixed ? problem : BARRED)
+      if (isFenced(state) || isMixed) lease.lose(problemOf(state) ?? BARRED)
       else void lease.renew()
     }
   }

@@ -32,10 +32,10 @@ interface StallRow {
 
 export class Stalls {
   readonly #host: CoordinationHost
-  readonly #council: Pick<Council, 'problem'>
+  readonly #council: Pick<Council, 'state'>
   readonly #rows = new ExpiringRows<StallRow>(NAMES_MAX)
 
-  constructor(host: CoordinationHost, council: Pick<Council, 'problem'>) {
+  constructor(host: CoordinationHost, council: Pick<Council, 'state'>) {
     this.#council = council
     this.#host = host
   }
@@ -52,7 +52,7 @@ export class Stalls {
     const lasts = ({ living, size, stall }: StallRow) =>
       roster.size >= size && (roster.names.size <= living || roster.names.size < stall.needed)
     const rows = this.#rows.keys(nowMs).flatMap((name) => this.#rows.get(name, nowMs) ?? [])
-    const hasCause = this.#council.problem !== undefined
+    const hasCause = this.#council.state.obstacle !== undefined
     return rows.filter((row) => lasts(row) && (hasCause || !row.hadCause)).map(({ stall }) => stall)
   }
 

@@ -4,6 +4,7 @@
 // votes, and in which term; only a seat's do (council/council.ts).
 
 import { warnEachMinute } from '../../../base/warning-limit.ts'
+import { isFenced } from '../../council/state.ts'
 import type { Tokens } from '../../council/tokens.ts'
 import { Deputy } from '../lines/deputy.ts'
 import { Lines } from '../lines/lines.ts'
@@ -75,7 +76,8 @@ export class Voter {
 
   answer(requests: readonly ClaimRequest[], from: string, callersTermId?: string): Reply {
     const { council, tokens, unreported } = this.#parts
-    const { isBarred, isVoting, term } = council
+    const { isVoting, term } = council
+    const isBarred = !isVoting && isFenced(council.state)
     const termId = term?.id ?? ''
     const results = requests.map((request): Result => {
       if ('put' in request) return this.#put(request, termId)
