@@ -52,7 +52,7 @@ export const deploymentMutants: readonly Mutant[] = [
     aim: 'time',
     patches: [
       {
-        file: 'host/coordination/leases/caller/leases.ts',
+        file: 'host/coordination/leases/caller/join-wait.ts',
         find: 'await this.#awaitTerm(call)',
         replace: 'await pauses.pause(2000, call)',
       },

@@ -7,7 +7,7 @@ import { ofProcess } from '../../host/base/copies.ts'
 
 type Callback = (this: unknown, ...args: unknown[]) => unknown
 
-interface Run {
+interface WatchedRun {
   readonly errors: unknown[]
   /** The last logged error, if it was one that Nest has caught. */
   caught?: Promise<readonly unknown[]>
@@ -19,7 +19,7 @@ const SCHEDULER = 'Scheduler'
 const PENDING = Symbol('pending')
 
 const { current, watched } = ofProcess('runs of Nest', () => ({
-  current: new AsyncLocalStorage<Run>(),
+  current: new AsyncLocalStorage<WatchedRun>(),
   watched: new WeakSet<object>(),
 }))
 
@@ -41,7 +41,7 @@ export function watchLogger(registry: object): void {
  * The application may have a logger of the same name. But only Nest logs in the step that ends the callback:
  * after a line of the method, Nest still has to await its result.
  */
-async function endsNow({ callbacks }: Run): Promise<boolean> {
+async function endsNow({ callbacks }: WatchedRun): Promise<boolean> {
   await undefined
   const [callback = PENDING] = callbacks
   return (await Promise.race([callback, PENDING]).catch(() => {})) !== PENDING
@@ -49,14 +49,14 @@ async function endsNow({ callbacks }: Run): Promise<boolean> {
 
 /** Fires a job. `errors` resolves when its callbacks have ended, also without `waitForCompletion`. */
 export function fireWatched(job: object, fire: () => unknown) {
-  const run: Run = { errors: [], callbacks: [] }
+  const run: WatchedRun = { errors: [], callbacks: [] }
   const callbacks: unknown = Reflect.get(job, '_callbacks')
   if (Array.isArray(callbacks)) Reflect.set(job, '_callbacks', callbacks.map(watchCallback))
   const fired = current.run(run, async () => fire())
   return { fired, errors: errorsOf(run, fired) }
 }
 
-async function errorsOf(run: Run, fired: Promise<unknown>): Promise<readonly unknown[]> {
+async function errorsOf(run: WatchedRun, fired: Promise<unknown>): Promise<readonly unknown[]> {
   await Promise.allSettled([fired])
   const results = await Promise.allSettled(run.callbacks)
   const rejections = results.flatMap((one) => (one.status === 'rejected' ? [one.reason] : []))

@@ -315,6 +315,7 @@ function makeHost(parts: CoordinationParts): CoordinationHost {
     logger,
     paths,
     borrowLink: parts.links.borrow,
+    writeLinks: parts.links.sharedFrames.flush,
     selfName,
     ready: parts.joined,
     request,

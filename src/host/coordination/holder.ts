@@ -86,9 +86,10 @@ export class Holders {
   async #holder(name: string, options: Waiting): Promise<string | undefined> {
     const { clock, selfName } = this.#leases.host
     const { signal, timeoutMs = JOIN_MS } = options
-    const call: Call = { kind: 'lock', name, key: keyOf('lock', name), signal, timeoutMs }
+    const [key, isTry] = [keyOf('lock', name), timeoutMs === 0]
+    const call: Call = { kind: 'lock', name, key, signal, timeoutMs, isTry }
     const joining = new CallWait(this.#leases, call)
-    await this.#leases.awaitJoin(joining)
+    await this.#leases.join.await(joining)
     const { rest } = joining
     if (this.#holds(name)) return selfName
     const halfMs = (rest().timeoutMs ?? timeoutMs) / 2

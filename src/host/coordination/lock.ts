@@ -8,7 +8,6 @@ import { HearsayError, type Millis } from '../../core/index.ts'
 import type { LockOptions, NodeOnce } from '../api/once-api.ts'
 import { checkFunction } from '../base/arguments.ts'
 import { Section, type Sections } from '../base/async/sections.ts'
-import { RESOLVED } from '../base/async/waiting.ts'
 import { COST_BYTES } from '../base/budget.ts'
 import { ExpiringRows } from '../base/expiring-rows.ts'
 import { warnEachMinute } from '../base/warning-limit.ts'
@@ -83,8 +82,8 @@ export class Locks implements LockReads {
       return value
     } finally {
       this.#release(name, lease)
-      // The release is written before the caller continues, which may block or exit. The return takes a microtask too.
-      await RESOLVED
+      // The release is written before the caller continues, which may block or exit.
+      await this.#leases.client.written()
     }
   }
 
@@ -206,7 +205,7 @@ export class Locks implements LockReads {
 
   async #acquire(call: Call): Promise<Lease> {
     const leases = this.#leases
-    leases.checkRoom(call, this.#queuedCalls)
+    leases.lineCalls.checkRoom(call, this.#queuedCalls)
     const queue = this.#queueByName.get(call.name) ?? { calls: new Set() }
     const wait = new CallWait(leases, call, queue)
     const queued: QueuedCall = { sinceMs: wait.sinceMs, onFirst: undefined }
@@ -214,14 +213,14 @@ export class Locks implements LockReads {
     queue.calls.add(queued)
     const dequeue = this.#countQueued(queue)
     try {
-      const joining = leases.awaitJoin(wait)
+      const joining = leases.join.await(wait)
       if (joining !== undefined) await joining
       if (firstOf(queue) !== queued) {
         await awaitFirst(wait, queued)
         wait.hasBacklog = this.#timedOut.get(call.name, leases.host.clock.now()) !== undefined
       }
       dequeue()
-      const lease = await leases.awaitLease(call, wait)
+      const lease = await leases.lineCalls.awaitLease(call, wait)
       if (queue.calls.size > 1) wait.noteDelay(heldBy(leases.host.selfName))
       if (!leases.held.isTooLate(call)) return lease
       lease.release()

@@ -45,7 +45,9 @@ export class Once implements Pick<NodeOnce, 'once' | 'claim'> {
     for (let abortedRuns = 0; ;) {
       // A spread would make new hidden classes for each call, which its lease keeps.
       const call = Object.assign({}, options, waiting(), own)
-      const taken = await (wait ? this.#leases.awaitEnd(call) : this.#leases.acquire(call, ttlMs))
+      const taken = await (wait
+        ? this.#leases.lineCalls.awaitEnd(call)
+        : this.#leases.acquire(call, ttlMs))
       if (!(taken instanceof Lease)) {
         if (taken.hasFailed) throw failedElsewhere(taken, host.clock.now())
         return { ran: false, by: taken.holder }

@@ -89,7 +89,7 @@ export class Singletons {
       try {
         if (this.#mayRun(task)) {
           const call = { ...options, kind: 'singleton', name, key, signal } as const
-          await this.#hold(task, await leases.awaitLease(call))
+          await this.#hold(task, await leases.lineCalls.awaitLease(call))
         } else await leases.pauses.pause(TAGS_EVERY_MS, { signal })
       } catch (error) {
         if (!isOver()) await this.#backOff(task, error)

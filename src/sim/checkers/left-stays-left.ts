@@ -5,7 +5,7 @@ import type { AddressKey } from '../../core/index.ts'
 import type { Observation, Transition } from '../observation.ts'
 import type { Checker } from './checker.ts'
 
-interface Run {
+interface ProcessRun {
   readonly isFirst: boolean
   hasLeft: boolean
 }
@@ -14,7 +14,7 @@ export class LeftStaysLeft implements Checker {
   readonly id = 'S6'
   readonly statement = 'a member that has left stays so until it starts again'
   #nameByObserver = new Map<string, string>()
-  #lastRunByName = new Map<string, Run>()
+  #lastRunByName = new Map<string, ProcessRun>()
   /** By observer and subject: the subject's address when it left. */
   #addressLeft = new Map<string, AddressKey | undefined>()
 

@@ -15,6 +15,8 @@ export interface CoordinationHost extends Pick<NodeMessages, 'request' | 'onRequ
   readonly logger: Logger
   readonly limits: CallLimits
   readonly borrowLink: (name: string) => void
+  /** Writes the messages that were sent so far, which the links would otherwise do in a microtask. */
+  readonly writeLinks: () => void
   readonly paths: Pick<
     Paths,
     | 'check'

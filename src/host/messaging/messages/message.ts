@@ -9,7 +9,7 @@ import { configError } from '../../base/texts.ts'
 const SHOWN_LENGTH = 200
 
 /** The run of the handler that answers a request. */
-interface Run {
+interface HandlerRun {
   readonly signal: AbortSignal
   readonly ownership: KeyOwnership | undefined
 }
@@ -19,7 +19,7 @@ class RawMessage implements Message {
   readonly payload: Uint8Array
   readonly #headers: MessageHeaders
   #text: string | undefined
-  #run: Run | undefined
+  #run: HandlerRun | undefined
 
   constructor(from: string, payload: Uint8Array, headers: MessageHeaders) {
     this.from = from
@@ -41,7 +41,7 @@ class RawMessage implements Message {
     return this.#run?.ownership
   }
 
-  withRun(run: Run): this {
+  withRun(run: HandlerRun): this {
     this.#run = run
     return this
   }

@@ -55,6 +55,7 @@ const LONG_WAIT_MS = 50
 
 export class Links {
   readonly paths: Paths
+  readonly sharedFrames: SharedFrames
   /** The other side, or the network, has closed the connection to a member. */
   readonly lost = new Emitter<[name: string, isWatched: boolean]>()
   readonly #parts: LinksParts
@@ -79,6 +80,7 @@ export class Links {
     this.#parts = parts
     this.#lastSession = Math.floor(clock.seed() / 2)
     this.#forgotMs = clock.now()
+    this.sharedFrames = new SharedFrames(clock)
     this.paths = new Paths({
       clock,
       transport,
@@ -116,7 +118,7 @@ export class Links {
       clock,
       transport,
       limits,
-      shared: new SharedFrames(clock),
+      shared: this.sharedFrames,
       wire: this.wire,
       watch: this.#watch,
       timeoutMs: config.tcpTimeoutMs,

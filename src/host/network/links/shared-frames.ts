@@ -34,11 +34,12 @@ export class SharedFrames {
   plan(writer: Writer): void {
     if (writer.isPlanned) return
     writer.isPlanned = true
-    if (this.#planned.push(writer) === 1) inMicrotask(() => this.#flush())
+    if (this.#planned.push(writer) === 1) inMicrotask(this.flush)
   }
 
-  #flush(): void {
+  readonly flush = (): void => {
     const planned = this.#planned
+    if (planned.length === 0) return
     this.#planned = []
     for (const writer of planned) writer.isPlanned = false
     if (planned.length === 1) return planned[0]?.flush()

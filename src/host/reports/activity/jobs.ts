@@ -13,7 +13,7 @@ export const ON_LEASE: unique symbol = Symbol.for('hearsay.on-lease')
 
 const KEY_LENGTH_MAX = 255
 
-interface Run {
+interface RunningJob {
   /** The name of its row. */
   readonly name: string
   readonly key: string
@@ -53,7 +53,7 @@ interface Collection {
 export type EndJob = (result: 'succeeded' | 'failed' | 'interrupted') => void
 
 export class Jobs extends Calls {
-  readonly running = new Set<Run>()
+  readonly running = new Set<RunningJob>()
   /** Scheduled runs that another member began and did not finish. */
   lostCount = 0
   /** The node sets this when it has its leases. */
@@ -71,7 +71,7 @@ export class Jobs extends Calls {
     return [...this.running].some((run) => run.name === name)
   }
 
-  beginRun(kind: Run['kind'], key: string): EndJob {
+  beginRun(kind: RunningJob['kind'], key: string): EndJob {
     const clock = this.#clock
     const { name } = this.of(jobNameOf(kind, key))
     const run = { name, key: key.slice(0, KEY_LENGTH_MAX), kind, startMs: clock.now() }

@@ -15,11 +15,13 @@ import { ANSWER_MS } from '../../council/envoy.ts'
 import { isLasting, problemOf } from '../../council/state.ts'
 import { type Claim, DEPARTED, hasBegun, isFinished } from '../protocol/claims.ts'
 import type { LostVote, Verdict } from './ballot.ts'
-import type { Call } from './call.ts'
+import { type Call, RULES } from './call.ts'
 import type { CallWait } from './call-wait.ts'
 import { type Miss, noRoom } from './misses.ts'
 import { Run, type RunParts } from './run.ts'
 
+/** Unless its call ends, a vote gets at least this time, in which silent members usually answer or fail. */
+export const DECIDE_MS_MIN = 15_000
 /** The time for an answer doubles so often after undecided rounds, since members may only be busy. */
 const DOUBLINGS_MAX = 2
 /** A change of the term takes about so many round trips. Seats give no votes meanwhile, and further bids slow them. */
@@ -95,7 +97,7 @@ export class Attempt {
     const endMs = clock.now() + this.#options.withinMs
     // A lock that arrives lets waiting calls go first. Otherwise a process in a loop would keep the key.
     const yields = this.#options.line === 'arriving' && kind === 'lock'
-    const isOrdered = isTry || (kind !== 'lock' && kind !== 'request')
+    const isOrdered = isTry || RULES[kind].isOrdered
     for (let rounds = 0, doublings = 0; !this.#isOver; rounds++) {
       const run = this.#run ?? new Run(this.#parts, call, leaseMs)
       this.#run = run

@@ -21,6 +21,33 @@ export interface Call extends Omit<ClaimOptions, 'ttlMs'>, Limits {
   readonly work?: unknown
 }
 
+interface Rules {
+  /** The bid goes to the first seat before the others, since the calls of many members usually meet. */
+  readonly isOrdered: boolean
+  /** Whether and when the winner reports that its work begins. A `batched` report waits for the next event loop iteration. */
+  readonly begin: 'unreported' | 'at-once' | 'batched'
+  /** A leaving node admits the call for longer than jobs, since work that has begun may need it. */
+  readonly outlastsJobs: boolean
+  readonly logsLoss: boolean
+}
+
+const JOB: Rules = { isOrdered: true, begin: 'batched', outlastsJobs: false, logsLoss: true }
+
+export const RULES: Readonly<Record<Call['kind'], Rules>> = {
+  once: JOB,
+  claim: JOB,
+  singleton: JOB,
+  // The rivals of a lock wait in line whether or not it has begun, so they need no report.
+  lock: { isOrdered: false, begin: 'unreported', outlastsJobs: true, logsLoss: true },
+  // Usually only the owner of a shard bids, while a request waits. Shards are lost by the hundred, and share one log line.
+  request: { isOrdered: false, begin: 'at-once', outlastsJobs: true, logsLoss: false },
+}
+
+/** All members of a large cluster may offer a singleton. They wait in line first, or all would connect to its first voter. */
+export function isCrowded({ kind }: Call, roster: { readonly isFew: boolean }): boolean {
+  return kind === 'singleton' && !roster.isFew
+}
+
 /** Begins each error of a call. */
 export const titleOf = ({ kind, name }: Pick<Call, 'kind' | 'name'>) => `${kind} ${name}`
 

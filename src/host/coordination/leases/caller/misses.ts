@@ -4,6 +4,8 @@
 import { HearsayError } from '../../../../core/index.ts'
 import { isTimeout } from '../../../base/async/waiting.ts'
 import { namedError } from '../../../base/named-error.ts'
+import { whyFull } from '../../../network/links/limits.ts'
+import type { Faults } from '../../../reports/faults/faults.ts'
 import type { Claim } from '../protocol/claims.ts'
 import type { Shortfall } from './ballot.ts'
 import { type Call, titleOf } from './call.ts'
@@ -77,6 +79,18 @@ export function errorOf(call: Call, miss: Miss): HearsayError {
 export function noRoom(call: Call): HearsayError {
   const text = `${titleOf(call)}: the members remember too many keys; use a shorter ttlMs`
   return new HearsayError('HEARSAY_NO_ROOM', text)
+}
+
+/** Also counts the fault. `isAtLimit`: a fixed limit is reached, and not that of the heap. */
+export function queueFull(
+  call: Call,
+  faults: Faults,
+  calls: string,
+  isAtLimit: boolean,
+): HearsayError {
+  faults.count('queue', 'calls for locks and jobs')
+  const text = `${titleOf(call)}: ${calls}, ${whyFull(isAtLimit)}; await earlier ones before you call again`
+  return new HearsayError('HEARSAY_QUEUE_FULL', text)
 }
 
 /** The failure of the storage for a job key, with what has become of the job. */

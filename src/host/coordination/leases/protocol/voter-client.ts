@@ -7,7 +7,7 @@
 import { silenceMs } from '../../../../core/base/waits.ts'
 import type { Millis } from '../../../../core/index.ts'
 import type { Message } from '../../../api/messages-api.ts'
-import { inMicrotask } from '../../../base/async/waiting.ts'
+import { inMicrotask, RESOLVED } from '../../../base/async/waiting.ts'
 import type { CoordinationHost } from '../../base/host.ts'
 import type { Council } from '../../council/council.ts'
 import {
@@ -42,6 +42,7 @@ export class VoterClient {
   readonly #traces: Traces
   readonly #answerOwn: AnswerOwn
   #batchByMember = new Map<string, Batch>()
+  #flushed = RESOLVED
 
   constructor(host: CoordinationHost, council: Council, traces: Traces, answerOwn: AnswerOwn) {
     this.#host = host
@@ -51,17 +52,15 @@ export class VoterClient {
   }
 
   send(member: string, request: ClaimRequest, counter?: Counter): void {
-    if (this.#batchByMember.size === 0) inMicrotask(this.#flush)
-    const batch = this.#batchByMember.get(member) ?? { requests: [], counters: [] }
-    this.#batchByMember.set(member, batch)
+    if (this.#batchByMember.size === 0) this.#flushed = RESOLVED.then(this.#flush)
+    const batch = this.#batchByMember.getOrInsertComputed(member, emptyBatch)
     batch.requests.push(request)
     batch.counters.push(counter)
   }
 
-  /** Resolves when open links have written the requests so far: the batch takes one microtask, and its frames another. */
-  async written(): Promise<void> {
-    await undefined
-    await undefined
+  /** Resolves when open links have written the requests so far. */
+  written(): Promise<void> {
+    return this.#flushed
   }
 
   readonly #flush = (): void => {
@@ -78,6 +77,7 @@ export class VoterClient {
     }
     const own = batches.get(selfName)
     if (own !== undefined) count(selfName, own, this.#answerOwn(own.requests))
+    this.#host.writeLinks()
   }
 
   #ask(member: string, batch: Batch): void {
@@ -112,6 +112,8 @@ export class VoterClient {
     return reply
   }
 }
+
+const emptyBatch = (): Batch => ({ requests: [], counters: [] })
 
 function count(member: string, { counters }: Batch, reply: Reply | undefined): void {
   for (const [at, counter] of counters.entries()) counter?.count(member, reply, reply?.results[at])

@@ -1,7 +1,7 @@
 // Markov chains over the number of nodes without the rumor, computed in place, sender by sender.
 // The state u is the index, and it only decreases.
 
-import type { Run, Table } from './distributions.ts'
+import type { ChanceRange, Table } from './distributions.ts'
 
 /** The states from `low` to `high`; all others have the probability 0. */
 export interface Range {
@@ -41,7 +41,11 @@ export function trim(law: Float64Array, { low, high }: Range): Range {
 const NEGLIGIBLE = 1e-40
 
 /** Adds `weight` times a list of probabilities to a distribution. */
-export function addWeighted(law: Float64Array, { first, chances }: Run, weight: number): void {
+export function addWeighted(
+  law: Float64Array,
+  { first, chances }: ChanceRange,
+  weight: number,
+): void {
   for (let i = 0; i < chances.length; i++) {
     law[first + i] = (law[first + i] as number) + weight * (chances[i] as number)
   }

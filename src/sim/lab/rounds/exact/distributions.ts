@@ -74,13 +74,13 @@ export function newlyDrawn(total: number, marked: number, draws: number): Float6
 }
 
 /** Probabilities of consecutive numbers from `first`; those of all others are negligible. */
-export interface Run {
+export interface ChanceRange {
   readonly first: number
   readonly chances: Float64Array
 }
 
 /** The number of successes in `trials`, computed from the most likely number outwards. */
-export function binomial(trials: number, chance: number): Run {
+export function binomial(trials: number, chance: number): ChanceRange {
   if (chance <= 0) return { first: 0, chances: Float64Array.of(1) }
   if (chance >= 1) return { first: trials, chances: Float64Array.of(1) }
   const mode = Math.min(trials, Math.floor((trials + 1) * chance))

@@ -9,7 +9,7 @@ import { shareOf } from '../run-log.ts'
 import { type Plan, planOf, type SpreadScenario } from '../scenario.ts'
 import { targetsOf } from '../targets.ts'
 import { addWeighted, applySender, type Range, trim } from './chain.ts'
-import { binomial, hitTable, pullChance, type Run } from './distributions.ts'
+import { binomial, type ChanceRange, hitTable, pullChance } from './distributions.ts'
 import { RoundsLaw } from './rounds-law.ts'
 
 /**
@@ -135,13 +135,13 @@ function* stepOf(plan: Plan): Generator<void, Step> {
   }
 }
 
-function certain(u: number): Run {
+function certain(u: number): ChanceRange {
   return { first: u, chances: Float64Array.of(1) }
 }
 
 /** How many of u asking nodes get no answer while alive − u know; computed on first use. */
-function askersLeft(plan: Plan, size: number): (u: number) => Run {
-  const known: Run[] = []
+function askersLeft(plan: Plan, size: number): (u: number) => ChanceRange {
+  const known: ChanceRange[] = []
   return (u) => {
     const run = known[u] ?? binomial(u, 1 - pullChance(plan, size, plan.alive - u))
     known[u] = run
