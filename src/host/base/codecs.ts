@@ -5,6 +5,7 @@
 import type { Codec } from '../api/shared-api.ts'
 import { ofProcess } from './copies.ts'
 import { exactJson } from './json.ts'
+import { type Content, contentBytes } from './payload.ts'
 import { checkUnicode, configError, isObject, show } from './texts.ts'
 
 const encoder = new TextEncoder()
@@ -54,14 +55,16 @@ function text(): Codec<string> {
 }
 
 const textCodec: Codec<string> = {
-  encode(value) {
-    if (typeof value !== 'string') {
-      throw configError(`value: a string expected by this codec, got ${typeof value}`)
-    }
-    checkUnicode('value', value)
-    return encoder.encode(value)
-  },
+  encode: (value) => encoder.encode(checkedText(value)),
   decode: textOf,
+}
+
+function checkedText(value: unknown): string {
+  if (typeof value !== 'string') {
+    throw configError(`value: a string expected by this codec, got ${typeof value}`)
+  }
+  checkUnicode('value', value)
+  return value
 }
 
 /** Bytes as they are; copied both ways. */
@@ -118,6 +121,26 @@ export function checkedCodec<T>(codec: Codec<T>): Codec<T> {
     },
     decode: (bytes) => codec.decode(bytes),
   }
+}
+
+/** A checked codec that also gives and takes text. JSON and text then need no bytes in between. */
+export interface ContentCodec<T> extends Codec<T> {
+  write(value: T): Content
+  read(content: Content): T
+}
+
+export function contentCodec(given: Codec<unknown>): ContentCodec<unknown> {
+  const codec = checkedCodec(given)
+  const isLike = ({ encode, decode }: Codec<string>) =>
+    given.encode === encode && given.decode === decode
+  const [write, readText] = isLike(builtIn.json)
+    ? [(value: unknown) => exactJson('value', value), parseJson]
+    : isLike(builtIn.text)
+      ? [checkedText, String]
+      : [codec.encode, (text: string) => codec.decode(contentBytes(text))]
+  const read = (content: Content) =>
+    typeof content === 'string' ? readText(content) : codec.decode(content)
+  return { ...codec, write, read }
 }
 
 const isFunction = (value: unknown) => typeof value === 'function'

@@ -88,12 +88,15 @@ const NAMES = {
   socketIoAdapter: ['key', 'requestsTimeout'],
 } as const satisfies Readonly<Record<string, readonly string[]>>
 
+/** The default of frequent calls, which needs no check. */
+export const NO_OPTIONS = Object.freeze({})
+
 /**
  * Throws `HEARSAY_CONFIG` with every option that this call does not have. Does not check the
  * values.
  */
 export function checkNames(call: keyof typeof NAMES, options: unknown): void {
-  if (!isObject(options)) return
+  if (options === NO_OPTIONS || !isObject(options)) return
   const keys = Object.keys(options)
   if (keys.length === 0) return
   const known: readonly string[] = NAMES[call]

@@ -8,6 +8,9 @@ import { exactJson } from './json.ts'
 
 export type { Payload }
 
+/** Bytes, or a text that stands for its UTF-8. Each array with memory of its own costs more than a short text. */
+export type Content = Uint8Array | string
+
 const encoder = new TextEncoder()
 const decoder = new TextDecoder('utf-8', { fatal: true })
 const lenientDecoder = new TextDecoder()
@@ -25,9 +28,13 @@ export function payloadBytes(payload: Payload): Uint8Array {
 }
 
 /** The same without a copy, and with text not yet encoded, for callers that copy it at once. */
-export function payloadView(payload: Payload = ''): Uint8Array | string {
+export function payloadView(payload: Payload = ''): Content {
   const isRaw = payload instanceof Uint8Array || typeof payload === 'string'
   return isRaw ? payload : exactJson('payload', payload)
+}
+
+export function contentBytes(content: Content): Uint8Array {
+  return typeof content === 'string' ? encoder.encode(content) : content
 }
 
 /** The bytes of a shared value. `what` names it in the error if it is refused: `HEARSAY_CONFIG`. */
@@ -51,7 +58,14 @@ export function payloadText(payload: Uint8Array): string {
   }
 }
 
-/** The same for a name. It keeps a byte order mark at the start, since that is a part of the name. */
+/** The text whose UTF-8 is exactly these bytes. Undefined if they are binary, or may be. */
+export function exactText(bytes: Uint8Array): string | undefined {
+  if (bytes[0] === BOM_BYTES[0]) return undefined
+  const text = lenientDecoder.decode(bytes)
+  return text.includes(REPLACEMENT.character) ? undefined : text
+}
+
+/** The text of a name. It keeps a byte order mark at the start, since that is a part of the name. */
 export function nameText(bytes: Uint8Array): string {
   const hasMark = BOM_BYTES.every((byte, at) => bytes[at] === byte)
   return hasMark ? `\uFEFF${payloadText(bytes)}` : payloadText(bytes)

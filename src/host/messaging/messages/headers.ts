@@ -2,33 +2,55 @@
 
 import { concat, HearsayError } from '../../../core/index.ts'
 import type { MessageHeaders } from '../../api/messages-api.ts'
-import { payloadBytes, payloadText } from '../../base/payload.ts'
+import { payloadText } from '../../base/payload.ts'
 import { configError, isObject, show } from '../../base/texts.ts'
 import { HEADERS_BYTES_MAX, type Parcel } from '../../network/links/parcel.ts'
+import { cutBytes } from '../../network/links/slab.ts'
 import { type Envelope, encodeEnvelope, HEADERS_KIND } from './envelope.ts'
 
 /** The kind, and the length of the headers. */
 const PREFIX_BYTES = 3
-const NO_HEADERS: MessageHeaders = Object.freeze({})
+export const NO_HEADERS: MessageHeaders = Object.freeze({})
+const encoder = new TextEncoder()
 
 /** Undefined if there are none. Throws if they are invalid or too large. */
 export function encodeHeaders(headers: MessageHeaders | undefined): Uint8Array | undefined {
+  return headersBytes(headersJson(headers))
+}
+
+/** The first step of that. Only headers that are far too large for a burst can fail in the second. */
+export function headersJson(headers: MessageHeaders | undefined): string | undefined {
   if (headers === undefined) return undefined
   checkHeaders(headers)
-  if (Object.keys(headers).length === 0) return undefined
-  const json = payloadBytes({ ...headers })
-  if (json.length > HEADERS_BYTES_MAX) {
-    const text = `headers: ${json.length} bytes as JSON, but the limit is ${HEADERS_BYTES_MAX}; move data to the payload`
-    throw new HearsayError('HEARSAY_TOO_LARGE', text)
-  }
-  return concat(Uint8Array.of(HEADERS_KIND, json.length >>> 8, json.length), json)
+  return Object.keys(headers).length === 0 ? undefined : JSON.stringify({ ...headers })
+}
+
+export function headersBytes(json: string | undefined): Uint8Array | undefined {
+  if (json === undefined) return undefined
+  const bytes = cutBytes(headersBytesMax(json))
+  const length = writeHeaders(json, bytes, 0)
+  if (length - PREFIX_BYTES <= HEADERS_BYTES_MAX) return bytes.subarray(0, length)
+  const text = `headers: ${length - PREFIX_BYTES} bytes as JSON, but the limit is ${HEADERS_BYTES_MAX}; move data to the payload`
+  throw new HearsayError('HEARSAY_TOO_LARGE', text)
+}
+
+export const headersBytesMax = (json: string): number => PREFIX_BYTES + 3 * json.length
+
+/** Returns the number of bytes. */
+export function writeHeaders(json: string, bytes: Uint8Array, at: number): number {
+  const { written } = encoder.encodeInto(json, bytes.subarray(at + PREFIX_BYTES))
+  bytes[at] = HEADERS_KIND
+  bytes[at + 1] = written >>> 8
+  bytes[at + 2] = written
+  return PREFIX_BYTES + written
 }
 
 function checkHeaders(headers: unknown): asserts headers is MessageHeaders {
   if (!isObject(headers) || Symbol.iterator in headers) {
     throw configError(`headers: a plain object of strings expected, got ${show(headers)}`)
   }
-  for (const [key, value] of Object.entries(headers)) {
+  for (const key of Object.keys(headers)) {
+    const value: unknown = (headers as MessageHeaders)[key]
     if (value === undefined || typeof value === 'string') continue
     throw configError(`headers.${key}: a string expected, got ${show(value)}`)
   }

@@ -1,8 +1,9 @@
 // A received message. Its text is decoded only when it is read, and so is its value if it has no codec.
+// A message of a burst may begin as text instead. Its payload, which needs memory of its own, is then made when it is read.
 
 import type { Message, MessageHeaders, TypedMessage } from '../../api/messages-api.ts'
 import type { KeyOwnership } from '../../api/ownership-api.ts'
-import { payloadText } from '../../base/payload.ts'
+import { type Content, contentBytes, payloadText } from '../../base/payload.ts'
 import { configError } from '../../base/texts.ts'
 
 /** `console.log` shows so much of a payload. */
@@ -14,17 +15,38 @@ interface HandlerRun {
   readonly ownership: KeyOwnership | undefined
 }
 
-class RawMessage implements Message {
+export class RawMessage implements Message {
+  /** An own property like any other payload, so that a copy of the message has it. */
+  static readonly #LATE_PAYLOAD = {
+    enumerable: true,
+    get(this: RawMessage) {
+      this.#content = contentBytes(this.#content)
+      return this.#content
+    },
+    set(this: RawMessage, payload: Uint8Array) {
+      this.#content = payload
+    },
+  }
   readonly from: string
-  readonly payload: Uint8Array
+  declare readonly payload: Uint8Array
   readonly #headers: MessageHeaders
+  #content: Content
   #text: string | undefined
   #run: HandlerRun | undefined
 
-  constructor(from: string, payload: Uint8Array, headers: MessageHeaders) {
+  constructor(from: string, content: Content, headers: MessageHeaders) {
     this.from = from
-    this.payload = payload
     this.#headers = headers
+    this.#content = content
+    if (typeof content === 'string') {
+      this.#text = content
+      Object.defineProperty(this, 'payload', RawMessage.#LATE_PAYLOAD)
+    } else this.payload = content
+  }
+
+  /** The payload, or its text while nobody has read the payload. */
+  static contentOf(message: Message): Content {
+    return #content in message ? message.#content : message.payload
   }
 
   get headers(): MessageHeaders {
@@ -68,7 +90,7 @@ export class ReceivedMessage extends RawMessage implements TypedMessage<unknown>
   #value: unknown
 
   get value(): unknown {
-    if (this.payload.length === 0) return undefined
+    if (RawMessage.contentOf(this).length === 0) return undefined
     try {
       this.#value ??= JSON.parse(this.text)
     } catch {
@@ -88,8 +110,8 @@ function whyNotJson({ payload, text }: Message): string {
 export class DecodedMessage extends RawMessage implements TypedMessage<unknown> {
   readonly value: unknown
 
-  constructor({ from, payload, headers }: RawMessage, value: unknown) {
-    super(from, payload, headers)
+  constructor(message: RawMessage, value: unknown) {
+    super(message.from, RawMessage.contentOf(message), message.headers)
     this.value = value
   }
 }

@@ -23,6 +23,7 @@ import type { Settle } from '../../base/async/waiting.ts'
 import { exactJson } from '../../base/json.ts'
 import { namedError } from '../../base/named-error.ts'
 import { checkNames } from '../../base/option-names.ts'
+import { contentBytes } from '../../base/payload.ts'
 import { isInternal, OWN_PREFIX } from '../../base/reserved-names.ts'
 import { notTaken, reasonOf } from '../../network/links/errors.ts'
 import { UNAWAITED_URGENT } from '../../network/links/outgoing.ts'
@@ -145,7 +146,9 @@ export class Requests {
     const name = wireName(given)
     const { format, answerFormat } = this.#formatsOf(name, options)
     const isForAll = call === 'query' && format !== undefined
-    const payload = isForAll ? format.encodeForAll(value, true) : encodeWith(format, value)
+    const payload = isForAll
+      ? contentBytes(format.encodeForAll(value, true))
+      : encodeWith(format, value)
     const encodedHeaders = encodeHeaders(options.headers)
     return { name, payload, answerFormat, encodedHeaders, isQuery: call === 'query' }
   }

@@ -4,7 +4,14 @@
 import { copyBytes } from '../../../core/base/bytes.ts'
 import type { Codec } from '../../api/shared-api.ts'
 import type { StandardSchema } from '../../api/standard-schema.ts'
-import { checkedCodec, codecOf, isBuiltInCodec } from '../../base/codecs.ts'
+import {
+  type ContentCodec,
+  checkedCodec,
+  codecOf,
+  contentCodec,
+  isBuiltInCodec,
+} from '../../base/codecs.ts'
+import { type Content, contentBytes } from '../../base/payload.ts'
 import { KnownDefaults, passesTrial } from './known-defaults.ts'
 import { looksSame } from './plain-data.ts'
 import { SchemaCodec } from './schema.ts'
@@ -16,7 +23,7 @@ const UNSTABLE =
 export class FillingCodec {
   readonly schema: SchemaCodec
   /** The codec without the schema. */
-  readonly codec: Codec<unknown>
+  readonly codec: ContentCodec<unknown>
   readonly #defaults: KnownDefaults
   readonly #keepsUnknownFields: boolean
   readonly #warn: (text: string) => void
@@ -31,27 +38,33 @@ export class FillingCodec {
     this.schema = new SchemaCodec(schema, codec)
     const given = checkedCodec(codecOf(codec))
     // A codec of the application may reuse its buffer, or change the bytes that it decodes.
-    this.codec = isBuiltInCodec(codecOf(codec))
-      ? given
-      : {
-          encode: (value) => copyBytes(given.encode(value)),
-          decode: (bytes) => given.decode(copyBytes(bytes)),
-        }
+    this.codec = contentCodec(
+      isBuiltInCodec(codecOf(codec))
+        ? codecOf(codec)
+        : {
+            encode: (value) => copyBytes(given.encode(value)),
+            decode: (bytes) => given.decode(copyBytes(bytes)),
+          },
+    )
     this.#defaults = KnownDefaults.of(schema)
     this.#warn = warn
   }
 
+  encode(value: unknown): Uint8Array {
+    return contentBytes(this.write(value, false))
+  }
+
   /** Unless `mayFailAfterJson`, it also throws if the schema would refuse what its readers get. */
-  encode(value: unknown, mayFailAfterJson = false): Uint8Array {
+  write(value: unknown, mayFailAfterJson: boolean): Content {
     const output = this.schema.validate(value)
     const input = this.#keepsUnknownFields ? value : this.schema.known(value, output)
-    const bytes = this.codec.encode(input)
-    if (!mayFailAfterJson) this.schema.checkAfterJson(input, bytes)
-    if (looksSame(input, output)) return bytes
+    const content = this.codec.write(input)
+    if (!mayFailAfterJson) this.schema.checkAfterJson(input, content)
+    if (looksSame(input, output)) return content
     // The codec of a publisher need not be able to decode.
-    const stored = orRefused(this.codec.decode, bytes)
-    if (stored === REFUSED) return bytes
-    return this.#withKnownDefaults(stored, output) ?? this.#withDefaults(stored, bytes)
+    const stored = orRefused(this.codec.read, content)
+    if (stored === REFUSED) return content
+    return this.#withKnownDefaults(stored, output) ?? this.#withDefaults(stored, content)
   }
 
   /** The output of the schema, or `REFUSED`. */
@@ -59,15 +72,15 @@ export class FillingCodec {
 
   /** The same for a value that has passed the codec. */
   readonly read = (stored: unknown): unknown =>
-    orRefused((value) => this.schema.decode(this.codec.encode(value)), stored)
+    orRefused((value) => this.schema.decode(this.codec.write(value)), stored)
 
-  #withKnownDefaults(stored: unknown, output: unknown): Uint8Array | undefined {
+  #withKnownDefaults(stored: unknown, output: unknown): Content | undefined {
     const filled = this.#defaults.fill(stored, output)
     if (filled === undefined) return undefined
     try {
-      const bytes = this.codec.encode(filled.value)
-      return passesTrial(this.codec.decode(bytes), filled, output, this.validate)
-        ? bytes
+      const content = this.codec.write(filled.value)
+      return passesTrial(this.codec.read(content), filled, output, this.validate)
+        ? content
         : undefined
     } catch {
       // The full trials leave out the default that the codec refuses.
@@ -75,12 +88,12 @@ export class FillingCodec {
     }
   }
 
-  #withDefaults(stored: unknown, bytes: Uint8Array): Uint8Array {
+  #withDefaults(stored: unknown, content: Content): Content {
     const output = this.read(stored)
     const filled = withDefaults(stored, output, this.read)
     if (filled.isStable) this.#defaults.learn(stored, output, filled.value)
     else this.#warn(UNSTABLE)
-    return filled.value === stored ? bytes : this.codec.encode(filled.value)
+    return filled.value === stored ? content : this.codec.write(filled.value)
   }
 }
 

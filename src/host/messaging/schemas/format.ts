@@ -2,12 +2,12 @@
 
 import { equalBytes, HearsayError } from '../../../core/index.ts'
 import type { MessageType } from '../../api/messages-api.ts'
-import type { Codec } from '../../api/shared-api.ts'
-import { checkedCodec, codecOf } from '../../base/codecs.ts'
+import { type ContentCodec, codecOf, contentCodec } from '../../base/codecs.ts'
 import { failureText, unreadableText } from '../../base/failure.ts'
 import { checkNames } from '../../base/option-names.ts'
+import { type Content, contentBytes } from '../../base/payload.ts'
 import { configError } from '../../base/texts.ts'
-import { DecodedMessage, type ReceivedMessage } from '../messages/message.ts'
+import { DecodedMessage, RawMessage, type ReceivedMessage } from '../messages/message.ts'
 import type { MessageWarnings } from '../messages/warnings.ts'
 import { FillingCodec } from './filling-codec.ts'
 import { looksSame } from './plain-data.ts'
@@ -35,7 +35,7 @@ export function formatOf(
 
 export class Format {
   readonly #subject: string
-  readonly #codec: Codec<unknown>
+  readonly #codec: ContentCodec<unknown>
   readonly #schema: SchemaCodec | undefined
   readonly #warnings: MessageWarnings
   readonly #filling: FillingCodec | undefined
@@ -45,14 +45,18 @@ export class Format {
     this.#subject = subject
     this.#filling = schema === undefined ? undefined : new FillingCodec(schema, codec, warn)
     this.#schema = this.#filling?.schema
-    this.#codec = checkedCodec(codecOf(codec))
+    this.#codec = contentCodec(codecOf(codec))
     this.#warnings = warnings
   }
 
   /** Encodes a value for one receiver, which applies its own defaults. */
   encode(value: unknown): Uint8Array {
+    return contentBytes(this.#write(value))
+  }
+
+  #write(value: unknown): Content {
     try {
-      if (this.#schema === undefined) return this.#codec.encode(value)
+      if (this.#schema === undefined) return this.#codec.write(value)
       if (value !== undefined) return this.#schema.encode(value)
       this.#schema.validate(value)
       return this.#encodeUndefined()
@@ -65,27 +69,27 @@ export class Format {
    * Encodes a value for several receivers. With receipts, the sender learns who refuses a value that JSON has
    * changed, and receivers may have another schema. Without them it would never know, so its own schema decides.
    */
-  encodeForAll(value: unknown, hasReceipts: boolean): Uint8Array {
+  encodeForAll(value: unknown, hasReceipts: boolean): Content {
     const filling = this.#filling
-    if (filling === undefined) return this.encode(value)
+    if (filling === undefined) return this.#write(value)
     const given = value === undefined ? defaultOf(filling) : value
     if (given === undefined) return this.encode(given)
     try {
-      return filling.encode(given, hasReceipts)
+      return filling.write(given, hasReceipts)
     } catch (cause) {
       throw this.#refusal(cause)
     }
   }
 
   /** Throws if JSON has changed a value so that this format refuses it, and so does a subscriber of this node. */
-  checkForOwn(value: unknown, payload: Uint8Array, subscriber: Format | undefined): void {
+  checkForOwn(value: unknown, payload: Content, subscriber: Format | undefined): void {
     if (value === undefined || subscriber === undefined) return
     if (subscriber.#failureAfterJson(value, payload) === undefined) return
     const cause = this.#failureAfterJson(value, payload)
     if (cause !== undefined) throw this.#refusal(cause)
   }
 
-  #failureAfterJson(value: unknown, payload: Uint8Array): unknown {
+  #failureAfterJson(value: unknown, payload: Content): unknown {
     try {
       return this.#schema?.checkAfterJson(value, payload)
     } catch (cause) {
@@ -103,7 +107,7 @@ export class Format {
   /** The message with its value, or the reason why it is invalid. */
   decode(message: ReceivedMessage): DecodedMessage | string {
     try {
-      return new DecodedMessage(message, this.#decode(message.payload))
+      return new DecodedMessage(message, this.#decode(RawMessage.contentOf(message)))
     } catch (error) {
       this.#warnings.invalid(message, this.#subject, unreadableText(error))
       return failureText(error)
@@ -120,10 +124,12 @@ export class Format {
     }
   }
 
-  #decode(payload: Uint8Array): unknown {
+  #decode(payload: Content): unknown {
     const schema = this.#schema
-    if (schema === undefined) return this.#codec.decode(payload)
-    const isUndefined = schema.isJson ? payload.length === 0 : equalBytes(payload, UNDEFINED)
+    if (schema === undefined) return this.#codec.read(payload)
+    const isUndefined = schema.isJson
+      ? payload.length === 0
+      : typeof payload !== 'string' && equalBytes(payload, UNDEFINED)
     return isUndefined ? schema.validate(undefined) : schema.decode(payload)
   }
 }

@@ -5,6 +5,8 @@ import { isPlain } from '../../base/json.ts'
 export type Fields = Readonly<Record<string, unknown>>
 export type Path = readonly string[]
 
+const COPY_DEPTH_MAX = 8
+
 export const isFields = (value: unknown): value is Fields =>
   typeof value === 'object' && value !== null && isPlain(value)
 
@@ -17,13 +19,12 @@ export const partAt = (value: unknown, path: Path): unknown => path.reduce(partO
 
 /** Compares what can be seen of two values. A field that is undefined counts as missing. */
 export function looksSame(one: unknown, other: unknown, outer: readonly unknown[] = []): boolean {
-  if (one === other || Object.is(one, other) || outer.includes(one)) return true
+  if (isCopy(one, other, 0) || Object.is(one, other) || outer.includes(one)) return true
   if (typeof one === 'function') return typeof other === 'function'
   if (typeof one !== 'object' || typeof other !== 'object' || !one || !other) return false
   if (Array.isArray(one) !== Array.isArray(other)) return false
   const [form, otherForm] = [formOf(one), formOf(other)]
   if (typeof form !== 'object' || typeof otherForm !== 'object') return form === otherForm
-  if (hasSameParts(form, otherForm)) return true
   const inner = [...outer, one]
   return (
     Object.keys(form).every((key) => looksSame(partOf(form, key), partOf(otherForm, key), inner)) &&
@@ -33,14 +34,23 @@ export function looksSame(one: unknown, other: unknown, outer: readonly unknown[
   )
 }
 
-/** The usual case of flat objects, decided without a look-up for each field. */
-function hasSameParts(one: object, other: object): boolean {
-  const areSame = (list: readonly unknown[], others: readonly unknown[]) =>
-    list.length === others.length && list.every((item, at) => item === others[at])
-  return (
-    areSame(Object.keys(one), Object.keys(other)) &&
-    areSame(Object.values(one), Object.values(other))
-  )
+/** The usual case of equal lists and plain objects, decided without a copy. False if in doubt. */
+function isCopy(one: unknown, other: unknown, depth: number): boolean {
+  if (one === other) return true
+  if (depth > COPY_DEPTH_MAX) return false
+  if (Array.isArray(one) && Array.isArray(other)) {
+    let isSame = one.length === other.length
+    for (let at = 0; isSame && at < one.length; at++) isSame = isCopy(one[at], other[at], depth + 1)
+    return isSame
+  }
+  if (!isFields(one) || !isFields(other) || 'toJSON' in one) return false
+  let count = 0
+  for (const key in one) {
+    if (!(key in other) || !isCopy(one[key], other[key], depth + 1)) return false
+    count++
+  }
+  for (const _ in other) count--
+  return count === 0
 }
 
 function formOf(value: object): object | string {

@@ -3,8 +3,9 @@
 import type { Codec } from '../../api/shared-api.ts'
 import type { SchemaIssue, SchemaResult, StandardSchema } from '../../api/standard-schema.ts'
 import { isThenable } from '../../base/async/listeners.ts'
-import { checkedCodec, codecOf, codecs } from '../../base/codecs.ts'
+import { type ContentCodec, codecOf, codecs, contentCodec } from '../../base/codecs.ts'
 import { PROBLEM_LENGTH_MAX } from '../../base/json.ts'
+import type { Content } from '../../base/payload.ts'
 import { configError, isObject, show } from '../../base/texts.ts'
 import { stripped } from './stripping.ts'
 
@@ -18,7 +19,7 @@ const AFTER_JSON =
 /** A codec with a schema. It encodes the input of the schema, so that transforms apply once, at the reader. */
 export class SchemaCodec {
   readonly isJson: boolean
-  readonly #codec: Codec<unknown>
+  readonly #codec: ContentCodec<unknown>
   readonly #schema: StandardSchema['~standard']
 
   constructor(schema: StandardSchema, codec: Codec<unknown> | undefined) {
@@ -28,7 +29,7 @@ export class SchemaCodec {
       )
     }
     this.isJson = codecOf(codec).encode === codecs.json().encode
-    this.#codec = checkedCodec(codecOf(codec))
+    this.#codec = contentCodec(codecOf(codec))
     this.#schema = schema['~standard']
   }
 
@@ -45,12 +46,12 @@ export class SchemaCodec {
   }
 
   /** Throws if the schema refuses a value after its way through JSON. */
-  checkAfterJson(value: unknown, bytes: Uint8Array): void {
-    if (this.isJson && !survivesJson(value)) this.#outputOf(this.#codec.decode(bytes), AFTER_JSON)
+  checkAfterJson(value: unknown, content: Content): void {
+    if (this.isJson && !survivesJson(value)) this.#outputOf(this.#codec.read(content), AFTER_JSON)
   }
 
-  decode(bytes: Uint8Array): unknown {
-    return this.validate(this.#codec.decode(bytes))
+  decode(content: Content): unknown {
+    return this.validate(this.#codec.read(content))
   }
 
   #outputOf(value: unknown, advice?: string): unknown {

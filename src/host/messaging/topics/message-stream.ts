@@ -6,9 +6,10 @@ import { Reading } from '../../base/async/iterator-end.ts'
 import { type Budget, COST_BYTES } from '../../base/budget.ts'
 import type { Clock } from '../../base/clock.ts'
 import { checkNames } from '../../base/option-names.ts'
+import type { Content } from '../../base/payload.ts'
 import { type MessageLimits, tableBudget } from '../../network/links/limits.ts'
 import { keptBytes } from '../messages/envelope.ts'
-import { DecodedMessage } from '../messages/message.ts'
+import { DecodedMessage, RawMessage } from '../messages/message.ts'
 
 export interface MessageStreamParts {
   readonly clock: Clock
@@ -88,13 +89,14 @@ export class MessageStream implements AsyncIterableIterator<TypedMessage<unknown
 
   readonly push = (message: TypedMessage<unknown>): void => {
     if (this.#reading.ended || this.#reading.hand(message)) return
-    const sizeBytes = keptBytes(message.payload)
+    const content = RawMessage.contentOf(message)
+    const sizeBytes = typeof content === 'string' ? content.length : keptBytes(content)
     while (this.#count > 0 && !this.#hasRoom(sizeBytes)) {
       this.#take()
       this.#parts.onEachDrop()
       if (this.#drops++ === 0) this.#parts.onDrop()
     }
-    const entry = { message, sizeBytes, costBytes: costOf(message), next: undefined }
+    const entry = { message, sizeBytes, costBytes: costOf(message, content), next: undefined }
     if (this.#newest === undefined) this.#oldest = entry
     else this.#newest.next = entry
     this.#newest = entry
@@ -155,12 +157,13 @@ export class MessageStream implements AsyncIterableIterator<TypedMessage<unknown
   }
 }
 
-/** Headers and decoded values are on the heap, where objects take about twice as much as their text. */
-function costOf(message: TypedMessage<unknown>): number {
-  const { headers, payload } = message
+/** Headers, texts and decoded values are on the heap, where objects take about twice as much as their text. */
+function costOf(message: TypedMessage<unknown>, content: Content): number {
+  const { headers } = message
   const value = message instanceof DecodedMessage ? message.value : undefined
   const isObject = typeof value === 'object' && !(value instanceof Uint8Array)
-  let bytes = typeof value === 'string' ? value.length : isObject ? 2 * payload.length : 0
+  let bytes = typeof value === 'string' ? value.length : isObject ? 2 * content.length : 0
+  if (typeof content === 'string') bytes += 2 * content.length
   for (const name in headers) bytes += name.length + (headers[name]?.length ?? 0)
   return COST_BYTES.unread + bytes
 }

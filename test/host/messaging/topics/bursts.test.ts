@@ -2,11 +2,14 @@
 
 import { expect, test } from 'vitest'
 import { z } from 'zod'
+import type { Message } from '../../../../src/host/api/messages-api.ts'
+import { RawMessage } from '../../../../src/host/messaging/messages/message.ts'
 import { BurstReader, BurstWriter, singlesOf } from '../../../../src/host/messaging/topics/burst.ts'
 import { decodeSequence, writeSequence } from '../../../../src/host/messaging/topics/sequence.ts'
 import { simCluster } from '../../../../src/testing/index.ts'
 
 const range = (length: number) => Array.from({ length }, (_, at) => at)
+const utf8 = (text: string) => new TextEncoder().encode(text)
 
 async function start(limits = {}) {
   const cluster = await simCluster({ nodes: 3, options: { logger: false, limits } })
@@ -67,6 +70,57 @@ test.each([
   await cluster.complete(publisher.leave())
   await cluster.run(40_000)
   expect(heard).toEqual([1, 2, 3, 4, 5, 6, 7, large, 8, 9, 'channel', 10, 11, 'request', 12, 13])
+})
+
+test('the calls of a burst share one promise, also with headers and a schema', async () => {
+  await using cluster = await start()
+  const topic = cluster.publisher.topic('a', { schema: z.number(), receipts: false })
+  await cluster.complete(topic.subscribers())
+  const calls = range(200).map((id) => topic.publish(id, { headers: { of: `${id}` } }))
+  expect(new Set(calls).size).toBe(1)
+  await cluster.run(100)
+  expect(cluster.heard).toEqual(range(200))
+})
+
+test.each([
+  ['without a type', {}],
+  ['with a schema', { schema: z.number() }],
+])('a listener that reads the value %s causes no copy of a payload', async (_, type) => {
+  await using cluster = await start()
+  const messages: Message[] = []
+  const topic = cluster.subscriber.topic('a', type)
+  await cluster.complete(topic.subscribe((message) => messages.push(message)))
+  await cluster.complete(cluster.publisher.topic('a').subscribers())
+  cluster.burst(range(50))
+  await cluster.run(100)
+  expect(cluster.heard).toEqual(range(50))
+  // The first message goes alone.
+  expect(messages.slice(1).map(RawMessage.contentOf)).toEqual(range(50).slice(1).map(String))
+})
+
+test.each([
+  ['a text', utf8('grüße 🙂')],
+  ['a byte order mark', utf8('\uFEFF1')],
+  ['a replacement character', utf8('a\uFFFD')],
+  ['a half of a surrogate pair', Uint8Array.of(0xed, 0xa0, 0x80)],
+  ['binary data', Uint8Array.of(1, 0xff)],
+  ['nothing', new Uint8Array(0)],
+])('a message with %s is the same in a burst as alone', async (_, payload) => {
+  await using cluster = await start()
+  const messages: Message[] = []
+  await cluster.complete(cluster.subscriber.topic('b').subscribe((one) => messages.push(one)))
+  const topic = cluster.publisher.topic('b', { receipts: false })
+  await cluster.complete(topic.subscribers())
+  for (const _ of range(3)) void topic.publish(payload)
+  await cluster.run(100)
+  expect(messages.map((one) => structuredClone(one))).toEqual(
+    Array(3).fill({ from: 'n1', payload }),
+  )
+  expect(new Set(messages.map(({ text }) => text)).size).toBe(1)
+  for (const one of messages.slice(1)) {
+    expect(one.payload).toBe(one.payload)
+    expect(one.payload.buffer.byteLength).toBe(payload.length)
+  }
 })
 
 test('a burst that a broken connection repeats arrives once', async () => {
