@@ -186,7 +186,7 @@ test('the release is sent before the caller continues', async () => {
   await using cluster = await settled({ nodes: 3 })
   const { lock, metrics } = cluster.node('n1')
   const sent = () => metrics().link_messages_sent_total ?? 0
-  expect(await cluster.complete(lock('k', sent).then((before) => sent() - before))).toBe(2)
+  expect(await cluster.complete(lock('k', sent).then((before) => sent() - before))).toBe(1)
 })
 
 test('the release of a handle is written before its caller continues, which may block or exit', async () => {
@@ -198,7 +198,7 @@ test('the release of a handle is written before its caller continues, which may 
     await handle.release()
     return write.mock.results.filter(({ value }) => value.length > 0).length
   }
-  expect(await cluster.complete(framesAtRelease())).toBe(2)
+  expect(await cluster.complete(framesAtRelease())).toBe(1)
 })
 
 test('requests with arbitrary content leave jobs and locks working', async () => {

@@ -163,7 +163,7 @@ test('a lock passes on while the root of its line blocks', async () => {
   expect((await cluster.complete(next)) - freeMs).toBeLessThan(60)
 })
 
-test('a free lock costs a question, an answer and a release for each of five seats', async () => {
+test('a free lock costs a question, an answer and a release for each of three of the five seats', async () => {
   await using cluster = await settled({ nodes: 6 })
   const { lock } = cluster.start('script')
   await cluster.complete(lock('k', ignore))
@@ -171,7 +171,7 @@ test('a free lock costs a question, an answer and a release for each of five sea
   const before = messagesOf(cluster)
   await cluster.complete(lock('k', ignore))
   await cluster.run(3000)
-  expect(messagesOf(cluster) - before).toBe(15)
+  expect(messagesOf(cluster) - before).toBe(9)
 })
 
 test('a partition of 150 ms runs no job twice whose quorum is half of the members', async () => {

@@ -63,7 +63,8 @@ test('the deputy gives a turn sooner while the root is late', async () => {
   // Some of these keys have their root at n2.
   const keys = [...'abcdefghijkl']
   cluster.freeze('n2', 900)
-  await cluster.complete(cluster.node('n3').lock('shows that n2 is late', () => {}))
+  // These locks show n3 that n2 is late.
+  await cluster.complete(Promise.all(keys.map((key) => cluster.node('n3').lock(key, () => {}))))
   const held = await cluster.complete(
     Promise.all(keys.map((key) => cluster.node('n1').acquire(key))),
   )

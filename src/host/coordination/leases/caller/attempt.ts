@@ -1,7 +1,7 @@
 // Decides whether a call gets its key: it bids with one run after the other, until the outcome is clear.
 // docs/internals/locks.md shows the messages.
 //
-// A lock asks all seats at once, which takes one round trip. Runs that meet may all lose, and the line then orders them.
+// A lock asks its seats at once, which takes one round trip. Runs that meet may all lose, and the line then orders them.
 // A shard does the same, since usually only its owner bids. Jobs and tries wait in no line, so they ask the first seat first.
 // Invariant: a job that waits in no line loses only to a rival that has begun, and whose holder lives. Otherwise two runs
 // could each leave the job to the other, or leave it to a process that has ended.
@@ -98,12 +98,14 @@ export class Attempt {
     // A lock that arrives lets waiting calls go first. Otherwise a process in a loop would keep the key.
     const yields = this.#options.line === 'arriving' && kind === 'lock'
     const isOrdered = isTry || RULES[kind].isOrdered
+    // The deputy gives a turn when it sees the key stay free, so it must see each bid that follows a turn.
+    const asksAll = this.#options.line === 'turn'
     for (let rounds = 0, doublings = 0; !this.#isOver; rounds++) {
       const run = this.#run ?? new Run(this.#parts, call, leaseMs)
       this.#run = run
       const askMs = ASK_MS * 2 ** Math.min(doublings, DOUBLINGS_MAX)
       const askedMs = clock.now()
-      const verdict = await run.take(yields, { askMs, isOrdered })
+      const verdict = await run.take(yields, { askMs, asksAll, isOrdered })
       if (verdict.kind === 'won') return { kind: 'won', run }
       if (verdict.kind === 'lost' && verdict.first !== 'nothing') this.#first = verdict.first
       const miss = this.#judge(verdict)

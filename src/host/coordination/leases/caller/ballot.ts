@@ -2,8 +2,9 @@
 //
 // Invariant: a round is won only with a quorum of one term. Lateness only decides how long it waits.
 // The first seat for the key orders the calls, so the round also awaits that seat, unless it is late.
+// A bid for a free key asks just over half of the seats, and the others as soon as one of those is late or gives no vote.
 
-import type { Millis } from '../../../../core/index.ts'
+import { type Millis, majorityOf } from '../../../../core/index.ts'
 import type { CoordinationHost } from '../../base/host.ts'
 import type { Council } from '../../council/council.ts'
 import { isQuorum, type Term } from '../../council/term.ts'
@@ -13,7 +14,7 @@ import type { Traces } from '../protocol/traces.ts'
 import type { Counter, VoterClient } from '../protocol/voter-client.ts'
 
 export interface BallotParts {
-  readonly host: Pick<CoordinationHost, 'paths' | 'roster'>
+  readonly host: Pick<CoordinationHost, 'paths' | 'roster' | 'selfName'>
   readonly client: Pick<VoterClient, 'send'>
   readonly council: Pick<Council, 'doubt' | 'isMixed' | 'seatsFor' | 'term'>
   readonly traces: Pick<Traces, 'rowsOf'>
@@ -26,6 +27,8 @@ export interface Round {
   readonly minimum: number
   /** The first seat that answers decides alone, since runs that asked all at once could get one vote each. */
   readonly isOrdered: boolean
+  /** The round asks all seats from the start, and not only a quorum. */
+  readonly asksAll: boolean
   /** The round also awaits late seats. */
   readonly awaitsAll?: boolean
   /** Receives the members that were asked. */
@@ -129,9 +132,10 @@ class Ballot implements Counter {
     return votes && result === 'awaited' ? 'refused' : 'silent'
   }
 
-  /** A seat that had a loser's bid would take the lock for free, and give turns. A job reports its begin anyway. */
+  /** Tells a seat that has refused the winner. It would otherwise take the lock for free once the loser withdraws, and give turns. */
   #reportWin(member: string): void {
     const { isOrdered, request } = this.#round
+    // An ordered run reports its begin to all seats anyway.
     if (!this.#isGrant || isOrdered) return
     // The rival there may also be an earlier holder, whose release that seat has missed.
     const traces = this.#parts.traces.rowsOf(request.put.key).map(({ trace }) => trace)
@@ -149,26 +153,51 @@ class Ballot implements Counter {
   /** Asks further members, waits, or ends the round. */
   #advance(): void {
     if (this.#resolve === undefined) return
-    const states = [...this.#stateByMember.values()]
-    const isWaiting = states.includes('asked')
     const isVoid = this.#parts.council.term !== this.#term || this.#round.isReleased?.() === true
     if (isVoid) this.#end({ kind: 'again' })
     else if (this.#isWon()) {
-      const lacksFirst = this.#stateByMember.get(this.#members[0] ?? '') === 'asked'
-      // Of a pair, the first seat is a quorum alone. An end that only it has would be lost with it.
-      const lacksPrompt = isFinished(this.#round.request.put) ? isWaiting : lacksFirst
-      const lacksAny = isWaiting || states.includes('late')
-      if (!(this.#round.awaitsAll ? lacksAny : lacksPrompt)) this.#end({ kind: 'won' })
-    } else if (states.length < this.#members.length) {
-      const isOneByOne = this.#round.isOrdered && this.#kept === 0
-      if (!isOneByOne || !isWaiting)
-        this.#ask(this.#members.slice(states.length, isOneByOne ? states.length + 1 : undefined))
-    } else if (this.#isGrant && states.includes('refused') && (!isWaiting || !this.#mayWin()))
-      this.#lose()
-    else if (this.#isGrant ? !this.#mayWin() : !isWaiting && !states.includes('late')) this.#fail()
+      if (!this.#awaitsBeyondQuorum()) this.#end({ kind: 'won' })
+    } else if (this.#stateByMember.size < this.#members.length) this.#ask(this.#nextMembers())
+    else if (!this.#isGrant) {
+      if (!this.#has('asked') && !this.#has('late')) this.#fail()
+    } else if (this.#has('refused') && !(this.#has('asked') && this.#mayWin())) this.#lose()
+    else if (!this.#mayWin()) this.#fail()
+  }
+
+  #has(state: State): boolean {
+    for (const one of this.#stateByMember.values()) if (one === state) return true
+    return false
+  }
+
+  #awaitsBeyondQuorum(): boolean {
+    const { awaitsAll, request } = this.#round
+    if (awaitsAll) return this.#has('asked') || this.#has('late')
+    // One seat of a pair can be a quorum alone. An end that only this seat has would be lost with it.
+    if (isFinished(request.put)) return this.#has('asked')
+    return this.#stateByMember.get(this.#members[0] ?? '') === 'asked'
+  }
+
+  /** The members to ask now; none while the answers that are on their way can decide the round. */
+  #nextMembers(): readonly string[] {
+    const { asksAll, isOrdered, minimum } = this.#round
+    const states = this.#stateByMember
+    const unasked = this.#members.filter((name) => !states.has(name))
+    if (isOrdered && this.#kept === 0) return this.#has('asked') ? [] : unasked.slice(0, 1)
+    const { paths, selfName } = this.#parts.host
+    const [first = ''] = this.#members
+    if (asksAll || minimum > 1 || paths.isLate(first)) return unasked
+    for (const state of states.values()) if (state !== 'asked' && state !== 'voted') return unasked
+    const lacking = majorityOf(this.#term?.seats.length ?? 0) - states.size
+    if (lacking <= 0) return this.#has('asked') ? [] : unasked
+    // The first seat orders the calls, and the vote of this node needs no message.
+    const isPreferred = (name: string) => name === first || name === selfName
+    const others = unasked.filter((name) => !isPreferred(name) && !paths.isLate(name))
+    const prompt = [...unasked.filter(isPreferred), ...others]
+    return prompt.length < lacking ? unasked : prompt.slice(0, lacking)
   }
 
   #ask(members: readonly string[]): void {
+    if (members.length === 0) return
     const { client, host } = this.#parts
     const { recipients, request } = this.#round
     for (const member of members) {
@@ -178,7 +207,8 @@ class Ballot implements Counter {
       if (isSkipped) continue
       recipients.add(member)
       client.send(member, request, this)
-      this.#cancels.push(host.paths.whenLate(member, () => this.#noteLate(member)))
+      if (member !== host.selfName)
+        this.#cancels.push(host.paths.whenLate(member, () => this.#noteLate(member)))
     }
     if (members.every((member) => this.#stateByMember.get(member) === 'silent')) this.#advance()
   }
@@ -221,7 +251,7 @@ class Ballot implements Counter {
     if (this.#refusal !== undefined) return this.#end({ kind: this.#refusal })
     const { council, host } = this.#parts
     const { minimum } = this.#round
-    const needed = Math.floor((this.#term?.seats.length ?? 0) / 2) + 1
+    const needed = majorityOf(this.#term?.seats.length ?? 0)
     const lacksSeats = this.#stateByMember.size === 0 && !council.isMixed
     const reached = lacksSeats ? this.#members.length : this.#kept
     this.#end({ kind: 'too-few', reached, needed: Math.max(minimum, needed) })

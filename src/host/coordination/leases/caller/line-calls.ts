@@ -7,7 +7,7 @@ import { backOffMs } from '../../../../core/base/back-off.ts'
 import { HearsayError } from '../../../../core/index.ts'
 import { COST_BYTES } from '../../../base/budget.ts'
 import { LEASE_MS } from '../../base/times.ts'
-import { type Claim, isFinished } from '../protocol/claims.ts'
+import { type Claim, hasBegun, isFinished } from '../protocol/claims.ts'
 import { DECIDE_MS_MIN } from './attempt.ts'
 import { type Call, isCrowded, titleOf } from './call.ts'
 import { CallWait } from './call-wait.ts'
@@ -61,18 +61,20 @@ export class LineCalls {
       if (joining !== undefined) await joining
       const { roster } = leases.host
       let delay = isCrowded(call, roster) || this.#yieldsToWaiters(call) ? AWAITED : undefined
+      let rival: Claim | undefined
       for (let turns = 0; ;) {
         if (delay !== undefined) {
           // A try takes no place in the line, since that place would keep the next try from a free lock.
           if (call.isTry) throw timedOut(call, delay)
           wait.noteDelay(delay)
-          if (delay.reason === 'busy' && !isCrowded(call, roster)) this.#callDeputy(wait, turns++)
+          if (delay.reason === 'busy' && !isCrowded(call, roster))
+            this.#callDeputy(wait, turns++, rival)
           await this.#awaitTurn(wait)
         }
         const taken = await leases.attempt(wait, delay ? 'turn' : 'arriving', DECIDE_MS_MIN)
         if (taken instanceof Lease) return taken
-        if (taken.kind === 'lost' && taken.claim && isFinished(taken.claim))
-          return await onFinished(taken.claim, wait)
+        rival = taken.kind === 'lost' ? taken.claim : undefined
+        if (rival !== undefined && isFinished(rival)) return await onFinished(rival, wait)
         // The next turn may come before the timer of the wait, so the loop checks the time limit itself.
         const { timeoutMs, wholeMs } = wait.rest()
         if (delay !== undefined && timeoutMs === 0) throw timedOut(call, delayOf(taken), wholeMs)
@@ -92,7 +94,7 @@ export class LineCalls {
   }
 
   /** Names this node to the deputy of a key. Each turn that won nothing doubles the time for which the key may stay idle. */
-  #callDeputy(wait: CallWait, lostTurns: number): void {
+  #callDeputy(wait: CallWait, lostTurns: number, rival: Claim | undefined): void {
     const { client, council, host, voter } = this.#leases
     const { paths } = host
     const { ownTurnMs } = voter.lines
@@ -107,7 +109,7 @@ export class LineCalls {
       hasBacklog: wait.hasBacklog || undefined,
       isFailing: wait.isFailing(ownTurnMs) || undefined,
     }
-    client.send(deputy, { awaits })
+    client.send(deputy, { awaits, rival: rival && !hasBegun(rival) ? rival : undefined })
   }
 
   #awaitTurn(wait: CallWait): Promise<void> {

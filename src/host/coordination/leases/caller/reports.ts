@@ -47,6 +47,7 @@ export class Reports {
       askMs: ASK_MS,
       minimum: 0,
       isOrdered: false,
+      asksAll: true,
       awaitsAll: isShort,
       recipients: new Set<string>(),
     }

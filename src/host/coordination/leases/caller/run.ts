@@ -34,6 +34,10 @@ export interface RunParts {
   minimumOf(quorum: Call['quorum']): number
 }
 
+type RoundOptions = Pick<Round, 'askMs' | 'asksAll' | 'isOrdered'>
+
+const RENEWAL: RoundOptions = { askMs: ASK_MS, asksAll: true, isOrdered: false }
+
 export class Run {
   readonly call: Call
   readonly token: number
@@ -82,7 +86,7 @@ export class Run {
     return traces.length === 0 ? undefined : traces
   }
 
-  take(yields: boolean, options: Pick<Round, 'askMs' | 'isOrdered'>): Promise<Verdict> {
+  take(yields: boolean, options: RoundOptions): Promise<Verdict> {
     const known = this.#parts.voter.claimOf(this.call.key)
     if (isFinished(known)) return Promise.resolve({ kind: 'lost', to: known, first: 'refused' })
     return this.#ask({ put: this.bid, yields: yields || undefined }, options)
@@ -93,14 +97,15 @@ export class Run {
     const { recipients } = this.#open
     for (const member of recipients)
       if (this.#parts.host.roster.view(member) === undefined) recipients.delete(member)
-    return this.#ask({ put: this.#claim('running', leaseMs) }, { askMs: ASK_MS, isOrdered: false })
+    return this.#ask({ put: this.#claim('running', leaseMs) }, RENEWAL)
   }
 
-  #ask(request: Round['request'], { askMs, isOrdered }: Pick<Round, 'askMs' | 'isOrdered'>) {
+  #ask(request: Round['request'], { askMs, asksAll, isOrdered }: RoundOptions) {
     const minimum = this.#parts.minimumOf(this.call.quorum)
     return holdRound(this.#parts, {
       request,
       askMs,
+      asksAll,
       isOrdered,
       minimum,
       recipients: this.#open.recipients,
@@ -144,8 +149,8 @@ export class Run {
     const request = { free: { key: this.call.key, run, token: this.token, traces }, hasWon }
     this.#isReleased = true
     runs.end(this.#open, host.clock.now())
-    // The present seats may have received a copy.
-    if (hasWon || council.term !== this.#term)
+    // A change of the term has copied the claim to the present seats.
+    if (council.term !== this.#term)
       for (const seat of council.seatsFor(this.call.key)) recipients.add(seat)
     for (const member of recipients) client.send(member, request)
     if (hasWon || recipients.size > Number(recipients.has(host.selfName)))

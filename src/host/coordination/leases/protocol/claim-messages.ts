@@ -25,7 +25,8 @@ export type ClaimRequest =
   | Put
   /** Frees a key. Without `hasWon`, the run has only asked for it. */
   | { readonly free: KeyOfRun; readonly hasWon: boolean }
-  | { readonly awaits: KeyWait }
+  /** `rival` is the bid to which the sender has lost. That bid may have left the receiver out. */
+  | { readonly awaits: KeyWait; readonly rival?: Claim | undefined }
 
 /** The sender waits for this key, and wants a turn if it stays free for this time (deputy.ts). */
 export interface KeyWait extends QueueState {
@@ -74,9 +75,10 @@ export function writeRequests(
   now: Millis,
   cursors?: Cursors,
 ): string {
-  const written = requests.map((one) =>
-    'put' in one ? { ...one, put: writeClaim(one.put, now) } : one,
-  )
+  const written = requests.map((one) => {
+    if ('put' in one) return { put: writeClaim(one.put, now), yields: one.yields }
+    return 'rival' in one && one.rival ? { ...one, rival: writeClaim(one.rival, now) } : one
+  })
   return JSON.stringify({ termId, requests: written, cursors })
 }
 
@@ -87,7 +89,7 @@ export function readRequests(text: string, now: Millis) {
 }
 
 function readRequest(value: unknown, now: Millis): ClaimRequest {
-  const { put, yields, free, hasWon, awaits } = fieldsOf(value)
+  const { put, yields, free, hasWon, awaits, rival } = fieldsOf(value)
   if (put !== undefined) return { put: readClaim(put, now), yields: yields === true }
   const { key, run, token, traces, patienceMs, hasBacklog, isFailing } = fieldsOf(free ?? awaits)
   if (free !== undefined) {
@@ -101,6 +103,7 @@ function readRequest(value: unknown, now: Millis): ClaimRequest {
       hasBacklog: hasBacklog === true,
       isFailing: isFailing === true,
     },
+    rival: rival === undefined ? undefined : readClaim(rival, now),
   }
 }
 

@@ -10,6 +10,7 @@ import { Deputy } from '../lines/deputy.ts'
 import { Lines } from '../lines/lines.ts'
 import {
   type ClaimRequest,
+  type KeyWait,
   keysOfBids,
   type Put,
   type Reply,
@@ -82,7 +83,7 @@ export class Voter {
     const results = requests.map((request): Result => {
       if ('put' in request) return this.#put(request, termId)
       if ('free' in request) unreported.report(request.free)
-      if ('awaits' in request) this.#deputy.add(from, request.awaits)
+      if ('awaits' in request) this.#addWaiter(from, request.awaits, request.rival)
       else if (request.hasWon) this.#free(request.free, true)
       else this.#withdraw(request.free, termId)
       return 'kept'
@@ -144,6 +145,14 @@ export class Voter {
       for (const claim of claims.copies(host.clock.now())) void this.#verify(claim)
   }
 
+  /** As the deputy, this node must know a run that has won without its vote, or it would take the key for free. */
+  #addWaiter(member: string, wait: KeyWait, rival: Claim | undefined): void {
+    const { claims, host } = this.#parts
+    this.#deputy.add(member, wait)
+    if (rival && !this.claimOf(rival.key) && !claims.hasEnded(rival, host.clock.now()))
+      void this.#verify(rival, true)
+  }
+
   #put({ put: claim, yields }: Put, termId: string): Result {
     const { claims, council, host, tokens } = this.#parts
     const nowMs = host.clock.now()
@@ -193,11 +202,11 @@ export class Voter {
   }
 
   /** Asks about a run whose end this node may have missed, or would miss. False without an answer. */
-  async #verify(claim: Claim): Promise<boolean> {
+  async #verify(claim: Claim, isLacking = false): Promise<boolean> {
     if (isFinished(claim)) return true
     const news = await this.#news.ask(claim)
     if (news === 'over') this.#free(claim, hasBegun(claim))
-    else if (news && (news.stage !== claim.stage || news.address !== claim.address))
+    else if (news && (isLacking || news.stage !== claim.stage || news.address !== claim.address))
       this.#keep(news, '')
     return news !== undefined
   }
