@@ -1,8 +1,8 @@
 // What a broken invariant does to a node, also if its error is caught.
 
-import { simCluster } from 'hearsay/testing'
 import { expect, test } from 'vitest'
 import { invariant } from '../../../src/host/base/invariant.ts'
+import { simCluster } from '../../../src/testing/index.ts'
 import { takeBrokenInvariants } from '../../broken-invariants.ts'
 
 test('a broken invariant aborts a held lock at once and fails the virtual cluster, also if it is caught', async () => {

@@ -4,21 +4,28 @@
 // could shorten that wait. If no term comes, the call goes on under its own limits, and its error names the cause.
 
 import type { Millis } from '../../../../core/index.ts'
-import { remaining, type Settle, wait } from '../../../base/async/waiting.ts'
+import { remaining, type Settle, type WaitGroup, wait } from '../../../base/async/waiting.ts'
 import { throwIfAborted } from '../../../base/signals.ts'
 import { JOIN_MS } from '../../../messaging/messages/join-gate.ts'
+import type { CoordinationHost } from '../../base/host.ts'
 import { SETTLE_MS } from '../../base/times.ts'
+import type { Council } from '../../council/council.ts'
 import { type Call, isCrowded } from './call.ts'
 import type { CallWait } from './call-wait.ts'
-import type { Leases } from './leases.ts'
 import { UNANSWERED, withReason } from './misses.ts'
+import type { Reports } from './reports.ts'
 
 /** A loop of locks that this node decides alone would never yield to the event loop. It does so after this time. */
 const YIELD_AFTER_MS = 100
 /** A seed that has just started waits `SETTLE_MS` to be found, and then founds the council. */
 const FIRST_TERM_MS = 1.5 * SETTLE_MS
 
-type JoinWaitParts = Pick<Leases, 'council' | 'host' | 'pausesOf' | 'reports'>
+interface JoinWaitParts {
+  readonly council: Council
+  readonly host: CoordinationHost
+  readonly reports: Reports
+  pausesOf(call: Call): WaitGroup
+}
 
 export class JoinWait {
   readonly #parts: JoinWaitParts

@@ -4,24 +4,33 @@
 // the deputy (lines/deputy.ts), and makes the next attempt on its turn.
 
 import { backOffMs } from '../../../../core/base/back-off.ts'
-import { HearsayError } from '../../../../core/index.ts'
-import { COST_BYTES } from '../../../base/budget.ts'
+import { HearsayError, type Millis } from '../../../../core/index.ts'
+import { type Budget, COST_BYTES } from '../../../base/budget.ts'
 import { LEASE_MS } from '../../base/times.ts'
 import { type Claim, hasBegun, isFinished } from '../protocol/claims.ts'
-import { DECIDE_MS_MIN } from './attempt.ts'
+import { type AttemptOptions, type AttemptParts, DECIDE_MS_MIN } from './attempt.ts'
 import { type Call, isCrowded, titleOf } from './call.ts'
 import { CallWait } from './call-wait.ts'
+import type { JoinWait } from './join-wait.ts'
 import { Lease } from './lease.ts'
-import type { Leases } from './leases.ts'
-import { AWAITED, delayOf, errorOf, queueFull, timedOut, withTitle } from './misses.ts'
+import { AWAITED, delayOf, errorOf, type Miss, queueFull, timedOut, withTitle } from './misses.ts'
 
 const WAITING_CALLS_MAX = 100_000
 
+/** The steps that leases.ts shares with the calls that wait in no line. */
+interface LineCallsParts extends AttemptParts {
+  readonly budget: Budget
+  readonly join: JoinWait
+  attempt(wait: CallWait, line: AttemptOptions['line'], withinMs: Millis): Promise<Lease | Miss>
+  awaitEarlierWrites(wait: CallWait): Promise<unknown> | undefined
+  checkBudget(call: Call): void
+}
+
 export class LineCalls {
-  readonly #leases: Leases
+  readonly #leases: LineCallsParts
   #waitingCalls = 0
 
-  constructor(leases: Leases) {
+  constructor(leases: LineCallsParts) {
     this.#leases = leases
   }
 
