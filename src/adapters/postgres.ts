@@ -7,6 +7,7 @@ import { configError } from '../host/base/texts.ts'
 import { Connection, type PoolParts, type Query } from './postgres/connection.ts'
 import { append, begin, has, read } from './postgres/logs.ts'
 import { post, posts } from './postgres/posts.ts'
+import { settle } from './postgres/ranked-rows.ts'
 import { explainLogin, withTable } from './postgres/table.ts'
 
 export type { StateStore } from '../host/api/store-api.ts'
@@ -50,6 +51,7 @@ export function postgresStore(pool: PostgresPool): StateStore {
     has: (label, end, signal) => call(signal, (query) => has(query, label, end)),
     post: (label, one, signal) => call(signal, (query) => post(query, label, one)),
     posts: (label, signal) => call(signal, (query) => posts(query, label)),
+    settle: (label, row, signal) => call(signal, (query) => settle(query, label, row)),
     release: () => connection.release(),
   }
 }

@@ -197,6 +197,7 @@ function addSharing(parts: ReturnType<typeof addMessaging>) {
     isReady: () => readiness.isReady,
     mayBeSought: () => joining.mayBeSought,
     isUnusedPort: (address) => joining.isUnusedPort(address),
+    store: parts.state?.store,
     allowsSplit: parts.splitBrain === 'allow',
     seeds: parts.listedBy ?? parts.seeds,
   })

@@ -1,7 +1,7 @@
 // A database for `state.store` that lives in memory, and so outlasts the nodes of a virtual cluster.
 
 import { concatAll } from '../core/index.ts'
-import type { Post, StateStore, StoredLog } from '../host/api/store-api.ts'
+import type { Post, RankedRow, StateStore, StoredLog } from '../host/api/store-api.ts'
 
 const POSTS_MAX = 1000
 
@@ -13,6 +13,8 @@ export interface VirtualStore extends StateStore {
   readonly calls: number
   /** The size of all that it holds. */
   readonly bytes: number
+  /** Keeps a row by which two halves of the voters find the one that goes on. */
+  settle(label: string, row: RankedRow, signal?: AbortSignal): Promise<RankedRow>
   /** Returns a function that undoes all later writes, as a restore does, or a failover to a replica that lags. */
   backUp(): () => void
 }
@@ -31,6 +33,7 @@ type Logs = Map<string, StoredLog[]>
 export function virtualStore(): VirtualStore {
   let logsByLabel = new Map<string, Logs>()
   let postsByLabel = new Map<string, readonly Post[]>()
+  let rankedRows = new Map<string, RankedRow>()
   let calls = 0
   const answer = () => {
     if (store.isDown) throw new Error('the virtual store is down')
@@ -56,8 +59,9 @@ export function virtualStore(): VirtualStore {
       return parts.reduce((sum, { bytes }) => sum + bytes.length, 0)
     },
     backUp() {
-      const [logs, posts] = [copyOf(logsByLabel), new Map(postsByLabel)]
+      const [logs, posts, rows] = [copyOf(logsByLabel), new Map(postsByLabel), new Map(rankedRows)]
       return () => {
+        rankedRows = new Map(rows)
         logsByLabel = copyOf(logs)
         postsByLabel = new Map(posts)
       }
@@ -83,6 +87,12 @@ export function virtualStore(): VirtualStore {
       postsByLabel.set(label, [...others, post].slice(-POSTS_MAX))
     },
     posts: async (label) => postsOf(label),
+    async settle(label, row) {
+      answer()
+      const id = JSON.stringify([label, row.key])
+      if (row.rank > (rankedRows.get(id)?.rank ?? -1)) rankedRows.set(id, row)
+      return rankedRows.get(id) ?? row
+    },
   }
   return store
 }

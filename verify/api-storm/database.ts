@@ -29,6 +29,7 @@ export class Database {
     append: (...given) => this.#call(() => this.#inner.append(...given)),
     has: (...given) => this.#call(() => this.#inner.has(...given)),
     post: (...given) => this.#call(() => this.#inner.post(...given)),
+    settle: (...given) => this.#call(() => this.#inner.settle(...given)),
     posts: (...given) => this.#call(() => this.#inner.posts(...given)),
   }
 

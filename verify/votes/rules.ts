@@ -41,7 +41,7 @@ const ROWS_MAX = 10
 
 export const PRODUCTION: Rule = {
   isQuorum,
-  hasConsent,
+  hasConsent: (standings, has) => hasConsent(standings, has),
   passesRollCall: (facts) => judgeRollCall(facts) === undefined,
   accept: (acceptor, next) => acceptor.accept(next),
   attemptsOf: ({ attempts }) => attempts,

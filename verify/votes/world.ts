@@ -166,7 +166,7 @@ function runText({ holder, isRemembered, sent, stage, votes, votesIn, won, wonIn
 
 function termOf(id: string, places: readonly number[]): Term {
   const seats = places.map(nameOf).map((name) => ({ name, process: name, address: name }))
-  return { id, origin: id, seats }
+  return { id, origin: id, seats, tie: undefined }
 }
 
 /** All sets of members. In an even set, each member comes first once, since that seat breaks a tie. */

@@ -22,6 +22,11 @@ export interface StateStore {
   post(label: string, post: Post, signal?: AbortSignal): Promise<void>
   /** The posts that it still keeps. */
   posts(label: string, signal?: AbortSignal): Promise<readonly Post[]>
+  /**
+   * In one atomic step, keeps a row unless the key has one of the same or a higher rank. Resolves with the row that the
+   * key has then. A row must last for 35 days after the last call for it. Without this method, the store breaks no tie.
+   */
+  settle?(label: string, row: RankedRow, signal?: AbortSignal): Promise<RankedRow>
   /** Closes its connection once the calls so far have ended. A later call opens another one. */
   release?(): Promise<void>
 }
@@ -29,6 +34,13 @@ export interface StateStore {
 /** What a member behind a partition tells the others. */
 export interface Post {
   readonly id: number
+  readonly text: string
+}
+
+/** A row by which the store names the half of the voters that goes on. */
+export interface RankedRow {
+  readonly key: string
+  readonly rank: number
   readonly text: string
 }
 

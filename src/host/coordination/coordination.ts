@@ -49,7 +49,10 @@ import { Singletons } from './singleton.ts'
 
 export interface CoordinationParts
   extends Pick<CoordinationHost, 'clock' | 'logger' | 'ready'>,
-    Pick<CouncilParts, 'aloneAfterMs' | 'allowsSplit' | 'isUnusedPort' | 'resolve' | 'seeds'> {
+    Pick<
+      CouncilParts,
+      'aloneAfterMs' | 'allowsSplit' | 'isUnusedPort' | 'resolve' | 'seeds' | 'store'
+    > {
   readonly runId?: number | undefined
   readonly commands: Commands
   readonly config: Config

@@ -264,3 +264,21 @@ test('a newcomer that cannot found a council ends a short call after the usual 2
   expect(await lockAt(cluster, 'n2', 10)).toContain('could not begin')
   expect(cluster.nowMs - fromMs).toBeLessThanOrEqual(2100)
 })
+
+test('a host that returns has its seat again when it is ready', async () => {
+  await using cluster = await quiet({ nodes: 3 })
+  await cluster.complete(cluster.node('n3').leave())
+  await cluster.run(90_000)
+  await cluster.add('n3')
+  await cluster.run(500)
+  expect(await seatsOf(cluster)).toContain('n3')
+})
+
+test('no zone of three has half of the seats', async () => {
+  await using cluster = await quiet({ nodes: 7 })
+  const zones = ['a', 'a', 'a', 'a', 'a', 'b', 'c']
+  for (const [at, node] of cluster.nodes.entries()) void node.setTags({ zone: zones[at] as string })
+  await cluster.run(5000)
+  for (const name of cluster.names.slice(0, 5)) cluster.crash(name)
+  expect([await lockAt(cluster, 'n6'), await lockAt(cluster, 'n7')]).toEqual(['ran', 'ran'])
+})

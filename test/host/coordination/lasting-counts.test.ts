@@ -273,12 +273,13 @@ describe.each([2, 3, 6])('in a partition of %i members', (nodes) => {
     expect(await split(10, afterMs)).toEqual([[0], [0]])
   })
 
+  // Without their database, two members cannot tell which one goes on, so both count as cut off.
   test.each([3000, 60_000])('a client beyond half gets its rest once, after %i ms', async (ms) => {
-    expect(await split(6, ms)).toEqual([[4], [0]])
+    expect(await split(6, ms)).toEqual([[nodes === 2 ? 0 : 4], [0]])
   })
 
   test('a new client gets half of its limit on the side that is cut off', async () => {
-    expect(await split(0, 3000)).toEqual([[10], [5]])
+    expect(await split(0, 3000)).toEqual([[nodes === 2 ? 5 : 10], [5]])
   })
 })
 

@@ -35,7 +35,7 @@ export class Acceptor implements Standing {
   }
 
   accept(next: Term): boolean {
-    const others = this.attempts.filter(({ seats }) => !isSameSeating(seats, next.seats))
+    const others = this.attempts.filter((attempt) => !hasSameQuorums(attempt, next))
     if (next.id !== this.promised || others.length >= ATTEMPTS_MAX) return false
     if (this.isChanging) this.attempts = [...others, next]
     return true
@@ -48,6 +48,12 @@ export class Acceptor implements Standing {
     this.attempts = this.attempts.filter(({ id }) => id > term.id)
     return true
   }
+}
+
+/** An attempt replaces an earlier one with the same quorums. With a witness, these also depend on its row. */
+function hasSameQuorums(one: Term, other: Term): boolean {
+  const isSameRow = one.tie === other.tie && (one.tie === undefined || one.origin === other.origin)
+  return isSameRow && isSameSeating(one.seats, other.seats)
 }
 
 /** The terms that may be in force: the latest that was reported, and all later attempts. */
@@ -63,8 +69,12 @@ export function openTerms(standings: Iterable<Standing>): readonly Term[] {
 }
 
 /** The usual consent to a change: a quorum of each open term. Without a term, only a roll call consents. */
-export function hasConsent(standings: Iterable<Standing>, has: (seat: Seat) => boolean): boolean {
+export function hasConsent(
+  standings: Iterable<Standing>,
+  has: (seat: Seat) => boolean,
+  winnerOf?: (term: Term) => string | undefined,
+): boolean {
   const all = [...standings]
   if (all.every(({ term }) => term === undefined)) return false
-  return openTerms(all).every((term) => isQuorum(term, has))
+  return openTerms(all).every((term) => isQuorum(term, has, winnerOf?.(term)))
 }

@@ -17,10 +17,11 @@ import type { CoordinationHost } from '../base/host.ts'
 import type { Roster } from '../base/roster.ts'
 import { LEASE_MS } from '../base/times.ts'
 import type { Absentee } from './messages.ts'
-import { SEASON_MS } from './seating.ts'
+import { SEASON_MS, TOGETHER_MS } from './seating.ts'
 import { isQuorum, type Seat, type Term } from './term.ts'
 
 const REMEMBERED_MAX = 4096
+const FORMER_PLACES_MAX = 64
 /** No cache of the seeds lists an ended process for so long. */
 const ADDRESS_KEPT_MS = 86_400_000
 /** The verdicts that one partition causes fall within this time. */
@@ -37,6 +38,8 @@ interface Presence {
   readonly runId: number | undefined
   readonly address: Address
   bornMs: Millis
+  /** A lasting process had its name or address before. */
+  readonly isReturning: boolean
   /** When its connection last closed. */
   closedMs?: Millis
 }
@@ -53,6 +56,7 @@ export class Attendance {
   readonly #clock: Clock
   readonly #roster: Roster
   readonly #processId: string
+  readonly #startMs: Millis
   /** Whether a refused connection proves the exit of a member that accepts connections. */
   readonly #showsExits: boolean
   readonly #latestMsByRun = new BoundedMap<string, Millis>(REMEMBERED_MAX)
@@ -60,6 +64,8 @@ export class Attendance {
   readonly #endByRun = new BoundedMap<string, End>(REMEMBERED_MAX)
   readonly #endedMsByAddress = new BoundedMap<string, Millis>(REMEMBERED_MAX)
   readonly #silentByAddress = new BoundedMap<string, Silent>(REMEMBERED_MAX)
+  /** The names and addresses of the lasting processes that have gone. */
+  readonly #formerPlaces = new BoundedMap<string, true>(FORMER_PLACES_MAX)
   /** Since when the seats of the term have had no quorum in the table; Infinity while they have one. */
   quorumLostMs = Number.NEGATIVE_INFINITY
   /** When a member that accepts no connections last failed. */
@@ -72,6 +78,7 @@ export class Attendance {
     this.#showsExits = showsExits
     this.#processId = processId
     this.#clock = clock
+    this.#startMs = clock.now()
     this.#roster = roster
   }
 
@@ -89,12 +96,15 @@ export class Attendance {
     const isOther = before?.runId !== undefined && runId !== undefined && before.runId !== runId
     if (isOther && isThere) this.#noteEnd(name, before.runId, 'exited')
     if (!isOther && isThere) return undefined
+    if (before !== undefined) this.#notePlace(name, before)
     this.#notePresence(member)
     return isOther ? 'restarted' : 'appeared'
   }
 
   #notePresence({ name, runId, address }: MemberView): void {
-    this.#presenceByName.set(name, { runId, address, bornMs: this.#clock.now() })
+    const former = this.#formerPlaces
+    const isReturning = former.size > 0 && (former.has(name) || former.has(String(address)))
+    this.#presenceByName.set(name, { runId, address, bornMs: this.#clock.now(), isReturning })
     if (this.#silentByAddress.size + this.#endedMsByAddress.size > 0) {
       this.forget(String(address))
       this.#endedMsByAddress.delete(String(address))
@@ -108,8 +118,9 @@ export class Attendance {
 
   #noteAbsence({ name, runId, status, hasCrashed, isLeaf }: MemberView, address: string): void {
     const nowMs = this.#clock.now()
-    const hasClosed =
-      nowMs < (this.#presenceByName.get(name)?.closedMs ?? Number.NEGATIVE_INFINITY) + VERDICT_MS
+    const presence = this.#presenceByName.get(name)
+    if (presence !== undefined && !isLeaf) this.#notePlace(name, presence)
+    const hasClosed = nowMs < (presence?.closedMs ?? Number.NEGATIVE_INFINITY) + VERDICT_MS
     const mayHaveExited = status === 'dead' && hasClosed && (isLeaf || !this.#showsExits)
     if (mayHaveExited) this.#latestMsByRun.setNewest(`${runOf(runId)} ${name}`, nowMs + LEASE_MS)
     this.#presenceByName.delete(name)
@@ -119,6 +130,13 @@ export class Attendance {
       this.#endedMsByAddress.setNewest(address, nowMs)
     } else if (isLeaf) this.leafSilentMs = nowMs
     else this.noteSilence({ name, address })
+  }
+
+  /** A process counts as lasting if it has run for a minute, or has started with this one. */
+  #notePlace(name: string, { address, bornMs, isReturning }: Presence): void {
+    const isOld = bornMs <= Math.max(this.#clock.now() - SEASON_MS, this.#startMs + TOGETHER_MS)
+    if (!isOld && !isReturning) return
+    for (const place of [name, String(address)]) this.#formerPlaces.setNewest(place, true)
   }
 
   #forgetOldAddresses(): void {
@@ -161,7 +179,11 @@ export class Attendance {
     return this.#presenceByName.get(name)?.bornMs ?? this.#clock.now()
   }
 
-  /** Whether the table shows this process as a member.  */
+  isReturning(name: string): boolean {
+    return this.#presenceByName.get(name)?.isReturning === true
+  }
+
+  /** Whether the table shows this process as a member. */
   readonly mayLive = ({ name, process }: Seat): boolean => {
     if (process === this.#processId) return true
     const view = this.#roster.view(name)
@@ -207,6 +229,10 @@ export class Attendance {
   /** The members that have failed in silence, and have not returned. */
   get silent(): readonly Silent[] {
     return [...this.#silentByAddress.values()]
+  }
+
+  isSilentAt(address: string): boolean {
+    return this.#silentByAddress.has(address)
   }
 
   get silentCount(): number {

@@ -1,48 +1,50 @@
-// The council as one node sees it: its term, and whether the votes of this node count in it. This file answers the
-// questions of other members, and spreads each new term. reviewer.ts decides when this node proposes one.
+// The council as one node sees it: its term, its state, and whether the votes of this node count. This file connects the
+// parts of the folder, follows the member table, and spreads each new term. docs/internals/locks.md has the argument.
 //
-// Invariant: a vote counts only at a seat that has promised no later term, and is not fenced.
+//   the rule, without clock or I/O      term.ts, acceptor.ts, seating.ts, roll-call-rule.ts, state.ts
+//   evidence about other processes      attendance.ts, contact.ts, listing.ts, release-check.ts, shared-store.ts
+//   choosing the next term              reviewer.ts (when), review.ts (whether), witness.ts, roll-call.ts, term-change.ts
+//   questions and answers               messages.ts, envoy.ts, responder.ts
 
 import type { Change, MemberView, Millis } from '../../../core/index.ts'
+import type { StateStore } from '../../api/store-api.ts'
+import { invariant } from '../../base/invariant.ts'
 import { Rendezvous } from '../../base/rendezvous.ts'
-import type { CoordinationHost } from '../base/host.ts'
 import { Acceptor } from './acceptor.ts'
 import { Contact } from './contact.ts'
-import { Envoy, type Records } from './envoy.ts'
+import { Envoy } from './envoy.ts'
 import { Fence } from './fence.ts'
 import { Listing, type ListingParts } from './listing.ts'
-import {
-  ABSENT_MAX,
-  type Answer,
-  COUNCIL_REQUEST,
-  type Question,
-  readQuestion,
-} from './messages.ts'
-import { OWN_VERSION, ReleaseCheck } from './release-check.ts'
-import { type ReviewParts, registrarsOf } from './review.ts'
+import { type Answer, COUNCIL_REQUEST, type Question, readQuestion } from './messages.ts'
+import { isYoung } from './next-seats.ts'
+import { ReleaseCheck } from './release-check.ts'
+import { answer, type ResponderParts } from './responder.ts'
+import { registrarsOf, TIE_AFTER_MS } from './review.ts'
 import { Reviewer } from './reviewer.ts'
 import type { Obstacle } from './roll-call-rule.ts'
-import { type CouncilState, lacksVoters, stateOf } from './state.ts'
+import { SharedStore } from './shared-store.ts'
+import { type CouncilState, isApart, lacksVoters, type Reach, stateOf } from './state.ts'
 import type { Seat, Term } from './term.ts'
+import { Witness } from './witness.ts'
+
+/** A late seat that may belong to a script gets only this time, and any seat gets at least as much. */
+const TIE_AFTER_MS_MIN = 100
+/** A claim gives late seats this share of its time, so that a short lease outlasts the tie. */
+const TIE_AFTER_SHARE = 1 / 5
 
 type Given = 'allowsSplit' | 'attendance' | 'commands' | 'config' | 'host' | 'machine' | 'tokens'
 
 export interface CouncilParts
-  extends Pick<ReviewParts, Given | 'isUnusedPort'>,
+  extends Pick<ResponderParts, Given | 'isUnusedPort' | 'mayBeSought' | 'onColdStart' | 'records'>,
     Pick<ListingParts, 'resolve' | 'seeds'> {
   readonly aloneAfterMs?: Millis | undefined
-  readonly records: Records & { readonly keepOwnRuns: () => void }
-  /** Whether a running cluster may be searching for this node. */
-  readonly mayBeSought: () => boolean
-  /** This node helps to found a council, and no member knows an earlier one. */
-  readonly onColdStart: () => void
+  readonly store: StateStore | undefined
   /** The council in which this node had a seat has yielded to another one. */
   readonly onMerge: () => void
 }
 
 export class Council {
-  readonly #parts: CouncilParts & ReviewParts
-  readonly #host: CoordinationHost
+  readonly #parts: CouncilParts & ResponderParts
   readonly #acceptor = new Acceptor()
   readonly #contact: Contact
   readonly #fence: Fence
@@ -50,72 +52,60 @@ export class Council {
   readonly #reviewer: Reviewer
   readonly #listeners: (() => void)[] = []
   readonly #stateListeners: ((state: CouncilState) => void)[] = []
-  readonly #startMs: Millis
+  readonly #awaitingTerm = new Set<() => void>()
   /** The members that have been sent the present term. */
   readonly #informed = new Set<string>()
   #ownSeat: Seat | undefined
   #ranking: Rendezvous | undefined
   #hasRestoredClaims = false
-  /** The kinds of the state and its obstacle, as the listeners know them. */
-  #toldState = ''
+  /** The state that the listeners know. */
+  #toldState: CouncilState = { kind: 'forming', obstacle: undefined }
+  /** The term for which a seat has reported a lost tie. A member without a seat does not ask the store. */
+  #lostTerm: Term | undefined
 
-  constructor(parts: CouncilParts) {
-    const { aloneAfterMs = Number.POSITIVE_INFINITY, attendance, host, records } = parts
+  constructor(given: CouncilParts) {
+    const { aloneAfterMs = Number.POSITIVE_INFINITY, attendance, config, host, store } = given
     const { clock, processId, selfName } = host
-    const [acceptor, listing] = [this.#acceptor, new Listing({ ...parts, clock })]
-    const answer = (question: Question) => this.#answer(question)
-    const onAnswer = (name: string, { ageMs, protocol, term, token }: Answer) => {
-      attendance.noteAge(name, ageMs)
-      releases.noteAnswer(name, protocol)
-      this.hear(term, token)
-      this.#followState()
-    }
-    const envoy = new Envoy({ host, acceptor, records, answer, onAnswer })
+    const [acceptor, startMs] = [this.#acceptor, clock.now()]
+    const onNews = () => this.#followState()
+    const listing = new Listing({ ...given, clock })
+    const envoy = new Envoy({
+      ...{ host, acceptor, records: given.records },
+      answer: (question) => answer(this.#parts, question),
+      onAnswer: (name, one) => this.#noteAnswer(name, one),
+    })
     const ask = (name: string) => envoy.ask(name, { op: 'poll' })
     const releases = new ReleaseCheck({ clock, selfName, ask, onChange: () => this.#changed() })
-    const mayStartAlone = () => clock.now() >= this.#startMs + aloneAfterMs
-    this.#parts = { ...parts, acceptor, envoy, listing, mayStartAlone, processId, releases }
+    const onAnswer = () => this.#followWitness()
+    const witness = new Witness({ host, label: config.label, store, standing: acceptor, onAnswer })
+    const onStoreNews = () => this.#reviewer.memberChanged()
+    const sharedStore = new SharedStore({ host, attendance, envoy, witness, onNews: onStoreNews })
+    const mayStartAlone = () => clock.now() >= startMs + aloneAfterMs
+    const built = { acceptor, envoy, listing, releases, sharedStore, witness }
+    const parts = { ...given, ...built, mayStartAlone, processId, startMs }
     this.#releases = releases
-    this.#host = host
-    this.#startMs = clock.now()
-    const onNews = () => this.#followState()
     this.#contact = new Contact({ host, attendance, onNews })
     this.#fence = new Fence({ host, attendance, listing, onNews, onMayEnd: () => this.doubt() })
-    host.paths.onChange(onNews)
     this.#reviewer = new Reviewer({
-      ...this.#parts,
-      fence: this.#fence,
-      onNews,
+      ...{ ...parts, onNews, fence: this.#fence },
       spread: () => this.#spread(),
       onChosen: (term, polled) => this.#announce(term, polled),
     })
-    host.onRequest(COUNCIL_REQUEST, ({ text }) => {
-      const question = readQuestion(text)
-      this.hear(question.term)
-      return JSON.stringify(this.#answer(question))
-    })
+    this.#parts = {
+      ...{ ...parts, reviewer: this.#reviewer },
+      isFenced: () => this.#isFenced,
+      hasLostTie: () => this.#hasLostTie(this.#contact.reachOf(this.term)),
+    }
+    host.paths.onChange(onNews)
+    host.onRequest(COUNCIL_REQUEST, ({ text }) => this.#respond(readQuestion(text)))
   }
 
-  // ---- for votes --------------------------------------------------------------------------
-
-  get term(): Term | undefined {
-    return this.#acceptor.term
-  }
+  // ---- the state --------------------------------------------------------------------------
 
   get state(): CouncilState {
-    const { term } = this
-    const facts = { hasTerm: term !== undefined, hasLostTie: false, obstacle: this.#obstacle }
-    return stateOf({ ...facts, ...this.#contact.reachOf(term) })
-  }
-
-  /** The first two end the leases of this node, so they come before the finding of a review. */
-  get #obstacle(): Obstacle | undefined {
-    const { others, unchecked } = this.#releases
-    if (this.#fence.isDropped) return { kind: 'fenced' }
-    if (others.size > 0) return { kind: 'outdated', names: [...others] }
-    if (this.#reviewer.obstacle !== undefined) return this.#reviewer.obstacle
-    const waits = unchecked.size > 0 && this.#checksReleases
-    return waits ? { kind: 'unchecked', names: [...unchecked] } : undefined
+    const reach = this.#contact.reachOf(this.term)
+    const [hasTerm, hasLostTie] = [this.term !== undefined, this.#hasLostTie(reach)]
+    return stateOf({ hasTerm, hasLostTie, obstacle: this.#obstacle, ...reach })
   }
 
   /** Calls the listener after each change of the kind of the state, or of its obstacle. */
@@ -128,13 +118,53 @@ export class Council {
     return this.#contact.isSilent(name)
   }
 
-  get isSeat(): boolean {
-    return this.#ownSeat !== undefined
+  /** The first three end the leases of this node, so they come before the finding of a review. */
+  get #obstacle(): Obstacle | undefined {
+    const { others, unchecked } = this.#releases
+    if (this.#parts.witness.isOverruled) return { kind: 'overruled' }
+    if (this.#fence.isDropped) return { kind: 'fenced' }
+    if (others.size > 0) return { kind: 'outdated', names: [...others] }
+    if (this.#reviewer.obstacle !== undefined) return this.#reviewer.obstacle
+    const waits = unchecked.size > 0 && this.#checksReleases
+    return waits ? { kind: 'unchecked', names: [...unchecked] } : undefined
+  }
+
+  /** A loss counts only while the winner is silent. Otherwise its term is about to arrive. */
+  #hasLostTie({ quorumElsewhere, silent }: Reach): boolean {
+    const { host, witness } = this.#parts
+    const { term } = this
+    if (quorumElsewhere === 'none' || term === undefined) return witness.isOverruled
+    const winner = witness.winnerOf(term) ?? (this.#lostTerm === term ? '' : host.processId)
+    const isHere = ({ name, process }: Seat) => process === winner && !silent.includes(name)
+    return witness.isOverruled || (winner !== host.processId && !term.seats.some(isHere))
+  }
+
+  #followState(): void {
+    if (this.#reviewer.state === 'closed') return
+    const [before, { state }] = [this.#toldState, this]
+    if (state.kind === before.kind && state.obstacle?.kind === before.obstacle?.kind) return
+    this.#toldState = state
+    this.#contact.watch(lacksVoters(state))
+    for (const listener of this.#stateListeners) listener(state)
+    if (!isApart(state) || state.kind === before.kind || this.#reviewer.state !== 'running') return
+    // The term of a member without a seat may be old, and the present seats may be on its side.
+    if (this.term?.tie !== undefined) this.#reviewer.hurry()
+    else if (!this.isSeat && state.kind === 'cut-off') this.doubt()
+  }
+
+  // ---- for votes --------------------------------------------------------------------------
+
+  get term(): Term | undefined {
+    return this.#acceptor.term
   }
 
   /** For how long this node has known its term. */
   get termAgeMs(): Millis {
-    return this.#host.clock.now() - this.#reviewer.adoptedMs
+    return this.#parts.host.clock.now() - this.#reviewer.adoptedMs
+  }
+
+  get isSeat(): boolean {
+    return this.#ownSeat !== undefined
   }
 
   /** Whether the votes of this node count in its term. */
@@ -142,9 +172,13 @@ export class Council {
     return (
       this.#ownSeat !== undefined &&
       !this.#acceptor.isChanging &&
-      !this.#fence.isUp &&
+      !this.#isFenced &&
       this.#releases.unchecked.size === 0
     )
+  }
+
+  get #isFenced(): boolean {
+    return this.#fence.isUp || this.#parts.witness.isOverruled
   }
 
   /** Whether a member of another release lives (release-check.ts). */
@@ -153,7 +187,7 @@ export class Council {
   }
 
   get #checksReleases(): boolean {
-    return this.isSeat || this.#host.roster.isFew
+    return this.isSeat || this.#parts.host.roster.isFew
   }
 
   /** The living seats, the first for this key in front. That seat orders the calls for the key. */
@@ -165,42 +199,38 @@ export class Council {
     return this.#ranking.nearest(key, Number.POSITIVE_INFINITY)
   }
 
-  /** Silence is no proof of that. */
+  /** Whether the process of a seat has left or exited. Silence is no proof of that. */
   hasEnded(seat: Seat): boolean {
     return this.#parts.attendance.hasEnded(seat)
   }
 
-  /** Calls the listener after each change of the term, and of `isMixed`. */
+  /** Calls the listener after each change of the term, of `isMixed`, and when the store overrules this node. */
   onChange(listener: () => void): void {
     this.#listeners.push(listener)
   }
 
-  /** Takes the term and the highest token of another member. */
-  hear(term: Term | undefined, token = 0): void {
-    this.#parts.tokens.hear(token)
-    const [before, wasSeat, hasPromised] = [
-      this.term,
-      this.isSeat,
-      this.#acceptor.promised === term?.id,
-    ]
-    if (term === undefined || !this.#acceptor.adopt(term)) return
-    this.#begin(term, before)
-    if (before !== undefined && before.origin !== term.origin && !hasPromised)
-      this.#merge(term, before, wasSeat)
+  /** A call has found no term, or no quorum. */
+  doubt(): void {
+    this.#reviewer.doubt()
   }
 
-  /** Sends the term to a member that has shown an earlier one. */
-  inform(name: string): void {
-    if (
-      name === this.#host.selfName ||
-      this.#informed.has(name) ||
-      this.#reviewer.state === 'closed'
-    )
-      return
-    this.#informed.add(name)
-    void this.#parts.envoy.ask(name, { op: 'poll' }).then((answer) => {
-      if (answer === undefined) this.#informed.delete(name)
-    })
+  /**
+   * A call waits for seats, and its claim ends at `untilMs`. Unless it calls the returned function soon, the store is
+   * asked to let this half go on without them, and `onTerm` reports the next term. That needs a term with a witness.
+   */
+  expectSeats(onTerm: () => void, untilMs = Number.POSITIVE_INFINITY): () => void {
+    const { term } = this
+    if (term?.tie === undefined) return () => {}
+    const { clock, paths } = this.#parts.host
+    const mayBeScript = ({ name }: Seat) => paths.isLate(name) && isYoung(this.#parts, term, name)
+    const shareMs = term.seats.some(mayBeScript) ? 0 : (untilMs - clock.now()) * TIE_AFTER_SHARE
+    const alarm = clock.alarm(() => this.term === term && this.#reviewer.hurry())
+    alarm.set(clock.now() + Math.max(TIE_AFTER_MS_MIN, Math.min(TIE_AFTER_MS, shareMs)))
+    this.#awaitingTerm.add(onTerm)
+    return () => {
+      alarm.clear()
+      this.#awaitingTerm.delete(onTerm)
+    }
   }
 
   /** This node has read finished keys from its storage. The seats get them once they are known. */
@@ -210,15 +240,10 @@ export class Council {
       void this.#parts.envoy.push(name, process)
   }
 
-  /** A call has found no term, or no quorum. */
-  doubt(): void {
-    this.#reviewer.doubt()
-  }
-
   // ---- following the node -----------------------------------------------------------------
 
   start(): void {
-    this.#host.ready({}).then(
+    this.#parts.host.ready({}).then(
       () => this.#reviewer.start(),
       () => {},
     )
@@ -226,42 +251,40 @@ export class Council {
 
   /** Returns whether another process has taken the name. */
   memberChanged(member: MemberView, change: Change): boolean {
-    const { attendance } = this.#parts
     const { name } = member
-    const arrival = attendance.memberChanged(member, change)
+    const arrival = this.#parts.attendance.memberChanged(member, change)
     const hasRestarted = arrival === 'restarted'
-    if (this.term?.seats.some((seat) => seat.name === name)) this.#ranking = undefined
+    const isSeat = this.term?.seats.some((seat) => seat.name === name) === true
+    if (isSeat) this.#ranking = undefined
     this.#releases.memberChanged(member, arrival !== undefined)
     if (change === 'suspect') this.#contact.suspected(name)
     else if (change !== 'failed') this.#contact.forget(name)
-    if (change !== 'suspect' && member.hearsay) this.#followMember(name, change, hasRestarted)
+    if (change !== 'suspect' && member.hearsay) {
+      if (hasRestarted || change !== 'update') this.#informed.delete(name)
+      this.#followMember(name, isSeat, hasRestarted)
+      if (change === 'failed' && isSeat) this.#fence.check()
+      this.#reviewer.memberChanged()
+    }
     this.#followState()
     return hasRestarted
   }
 
-  #followMember(name: string, change: Change, hasRestarted: boolean): void {
-    const { attendance, envoy } = this.#parts
-    const isSeat = this.term?.seats.some((seat) => seat.name === name) === true
-    if (hasRestarted || change !== 'update') this.#informed.delete(name)
-    if (!this.#host.roster.lives(name)) envoy.forget(name)
+  #followMember(name: string, isSeat: boolean, hasRestarted: boolean): void {
+    const { attendance, envoy, host, sharedStore } = this.#parts
+    if (!host.roster.lives(name)) envoy.forget(name)
+    if (!host.roster.lives(name) || hasRestarted) sharedStore.forget(name)
     if (isSeat && this.term) attendance.checkQuorum(this.term, false)
     if (isSeat || this.#reviewer.obstacle !== undefined) envoy.failures = 0
     if (this.#checksReleases) this.#releases.run()
-    if (change === 'failed' && isSeat) this.#fence.check()
-    this.#reviewer.memberChanged()
   }
 
-  #followState(): void {
-    if (this.#reviewer.state === 'closed') return
-    const { state } = this
-    const told = `${state.kind} ${state.obstacle?.kind}`
-    if (told === this.#toldState) return
-    // The term of a member without a seat may be old, and the present seats may be on its side.
-    const mayBeBehind = !this.#toldState.startsWith('cut-off') && !this.isSeat
-    this.#toldState = told
-    this.#contact.watch(lacksVoters(state))
-    for (const listener of this.#stateListeners) listener(state)
-    if (state.kind === 'cut-off' && mayBeBehind && this.#reviewer.state === 'running') this.doubt()
+  /** An answer that came too late for its review must not wait for the pause after that. */
+  #followWitness(): void {
+    const { envoy, witness } = this.#parts
+    if (this.term !== undefined && witness.isSpent(this.term)) envoy.failures = 0
+    this.#reviewer.memberChanged()
+    if (witness.isOverruled) this.#changed()
+    else this.#followState()
   }
 
   connectionLost(name: string): void {
@@ -292,65 +315,61 @@ export class Council {
   }
 
   close(): void {
-    this.#reviewer.close()
-    this.#contact.close()
-    this.#fence.close()
-    this.#releases.close()
+    const { sharedStore, witness } = this.#parts
+    const parts = [this.#reviewer, this.#contact, this.#fence, this.#releases, sharedStore, witness]
+    for (const part of parts) part.close()
   }
 
-  // ---- answers ----------------------------------------------------------------------------
+  // ---- questions and answers --------------------------------------------------------------
 
-  #answer(question: Question): Answer {
-    const { attendance, listing, mayBeSought, records, tokens } = this.#parts
-    const { clock, processId, roster } = this.#host
-    const agrees = this.#apply(question)
-    const { term, attempts, promised } = this.#acceptor
-    const silent = term === undefined ? attendance.silent : []
-    return {
-      term,
-      attempts,
-      promised,
-      agrees,
-      protocol: OWN_VERSION,
-      process: processId,
-      ageMs: clock.now() - this.#startMs,
-      declines: this.#reviewer.state === 'leaving' || roster.isLeafAmongOthers,
-      isFenced: this.#fence.isUp,
-      isSought: mayBeSought(),
-      source: listing.source,
-      absent: silent.slice(0, ABSENT_MAX).map(({ name, address }) => ({ name, address })),
-      version: records.version,
-      token: tokens.highest,
-      page: question.op === 'pull' ? records.page(question.since) : undefined,
-    }
+  #respond(question: Question & { readonly term: Term | undefined }): string | Promise<string> {
+    this.hear(question.term)
+    const write = (read?: number) => JSON.stringify({ ...answer(this.#parts, question), read })
+    return question.op === 'read'
+      ? this.#parts.sharedStore.read(question.process).then(write)
+      : write()
   }
 
-  #apply(question: Question): boolean {
-    const { records, tokens } = this.#parts
-    if (question.op === 'push') records.merge(question.rows)
-    if (question.op === 'poll' && question.doubts) this.#reviewer.takeDoubt()
-    if (question.op === 'accept') {
-      tokens.raise(question.token)
-      return this.#acceptor.accept(question.next)
-    }
-    if (question.op !== 'promise') return true
-    if (!this.#acceptor.promise(question.id)) return false
-    // If all seats have ended, only the holders still know their leases.
-    records.keepOwnRuns()
-    // The question has brought no term either.
-    if (this.term === undefined) this.#parts.onColdStart()
-    this.#reviewer.promised()
-    return true
+  #noteAnswer(name: string, { ageMs, hasLostTie, protocol, term, token }: Answer): void {
+    this.#parts.attendance.noteAge(name, ageMs)
+    this.#releases.noteAnswer(name, protocol)
+    this.hear(term, token)
+    if (hasLostTie && !this.isSeat && term?.id === this.term?.id) this.#lostTerm = this.term
+    this.#followState()
   }
 
   // ---- a new term -------------------------------------------------------------------------
 
+  /** Takes the term and the highest token of another member. */
+  hear(term: Term | undefined, token = 0): void {
+    const { tokens, witness } = this.#parts
+    tokens.hear(token)
+    const [before, wasSeat, wasOverruled] = [this.term, this.isSeat, witness.isOverruled]
+    if (term === undefined || !this.#acceptor.adopt(term)) return
+    this.#begin(term, before)
+    const isRival = before?.origin !== term.origin || wasOverruled
+    if (before !== undefined && isRival && this.#acceptor.promised !== term.id)
+      this.#merge(term, before, wasSeat)
+  }
+
+  /** Sends the term to a member that has shown an earlier one. */
+  inform(name: string): void {
+    const { envoy, host } = this.#parts
+    const isNeedless = name === host.selfName || this.#informed.has(name)
+    if (isNeedless || this.#reviewer.state === 'closed') return
+    this.#informed.add(name)
+    void envoy.ask(name, { op: 'poll' }).then((one) => one ?? this.#informed.delete(name))
+  }
+
   #begin(term: Term, before: Term | undefined): void {
-    const { attendance } = this.#parts
-    this.#ownSeat = term.seats.find(({ process }) => process === this.#host.processId)
+    const { attendance, host, sharedStore, witness } = this.#parts
+    invariant(term.id > (before?.id ?? ''), 'a member never returns to an earlier term')
+    this.#ownSeat = term.seats.find(({ process }) => process === host.processId)
     this.#ranking = undefined
     this.#informed.clear()
     if (this.isSeat) this.#releases.run()
+    if (this.isSeat) sharedStore.follow(term, before)
+    witness.follow(this.isSeat ? term.won : undefined)
     attendance.noteVacated(before?.seats.length ?? 0)
     attendance.checkQuorum(term, true)
     if (this.#reviewer.state !== 'closed')
@@ -358,6 +377,7 @@ export class Council {
     this.#reviewer.adopted(this.#ownSeat)
     if (this.#hasRestoredClaims) this.shareRestored()
     this.#changed()
+    for (const onTerm of [...this.#awaitingTerm]) if (this.#awaitingTerm.delete(onTerm)) onTerm()
   }
 
   /** Two councils have met, as after a split brain. The seats of the earlier term give their claims to the later. */
@@ -374,15 +394,17 @@ export class Council {
     this.#followState()
   }
 
+  /** Adopts a term that this node has proposed, and sends it to all that have taken part. */
   #announce(term: Term, polled: Iterable<string>): void {
+    const { roster } = this.#parts.host
     const seats = [...(this.term?.seats ?? []), ...term.seats].map(({ name }) => name)
     this.hear(term)
-    for (const name of [...seats, ...polled]) if (this.#host.roster.lives(name)) this.inform(name)
+    for (const name of [...seats, ...polled]) if (roster.lives(name)) this.inform(name)
     this.#spread()
   }
 
   #spread(): void {
-    const { roster } = this.#host
+    const { roster } = this.#parts.host
     for (const name of roster.isFew ? roster.names : registrarsOf(this.#parts)) this.inform(name)
   }
 }

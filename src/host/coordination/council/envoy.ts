@@ -3,6 +3,7 @@
 
 import { BoundedMap } from '../../../core/base/bounded-map.ts'
 import { silenceMs } from '../../../core/base/waits.ts'
+import type { Millis } from '../../../core/index.ts'
 import type { CoordinationHost } from '../base/host.ts'
 import type { Acceptor } from './acceptor.ts'
 import {
@@ -13,6 +14,7 @@ import {
   type Question,
   readAnswer,
 } from './messages.ts'
+import type { Seat } from './term.ts'
 
 /** The time for an answer. It doubles after failed steps, since members may only be busy or far away. */
 export const ANSWER_MS = 1000
@@ -41,6 +43,16 @@ interface Cursors {
 }
 
 export type Answers = ReadonlyMap<string, Answer>
+
+/** Whether the process of a seat is among those that have answered. */
+export const isIn =
+  (answers: Answers) =>
+  ({ name, process }: Seat): boolean =>
+    answers.get(name)?.process === process
+
+/** The same, unless it is fenced. */
+export const votesIn = (answers: Answers) => (seat: Seat) =>
+  isIn(answers)(seat) && !answers.get(seat.name)?.isFenced
 
 export interface EnvoyParts {
   readonly host: CoordinationHost
@@ -95,15 +107,24 @@ export class Envoy {
   }
 
   /**
-   * The same, but a first try leaves late members out. A paused seat then delays no change of the others. To a node that
-   * is behind, all seem late.
+   * The same, but a first try leaves late members out. A paused seat then delays no change of the others. With `lateMs`,
+   * each try does, after that time. To a node that is behind, all seem late, so it waits for them.
    */
-  pollQuickly(names: Iterable<string>, doubts = false): Promise<Answers> {
-    if (this.failures > 0 || this.#parts.host.paths.graceMs > 0) return this.poll(names, doubts)
+  pollQuickly(names: Iterable<string>, doubts = false, lateMs?: Millis): Promise<Answers> {
+    const { clock, paths } = this.#parts.host
+    const isPatient = (this.failures > 0 && lateMs === undefined) || paths.graceMs > 0
+    if (isPatient) return this.poll(names, doubts)
     const ask = (name: string) =>
       new Promise<Answer | undefined>((resolve) => {
-        const cancel = this.#parts.host.paths.whenLate(name, () => resolve(undefined))
-        void this.ask(name, { op: 'poll', doubts }).then(resolve).then(cancel)
+        // After a block of this process, the answers that have arrived are read first.
+        const alarm = clock.alarm(() => clock.soon(() => resolve(undefined)))
+        const onLate = () => (lateMs ? alarm.set(clock.now() + lateMs) : resolve(undefined))
+        const cancel = paths.whenLate(name, onLate)
+        void this.ask(name, { op: 'poll', doubts }).then((answer) => {
+          resolve(answer)
+          cancel()
+          alarm.clear()
+        })
       })
     return gather(names, ask)
   }

@@ -4,7 +4,7 @@
 import type { Millis } from '../../../core/index.ts'
 import { fieldsOf, listOf, numberOf, textOf } from '../../base/fields.ts'
 import { ATTEMPTS_MAX, type Standing } from './acceptor.ts'
-import { epochOf, SEATS_MAX, type Seat, type Term } from './term.ts'
+import { epochOf, SEATS_MAX, type Seat, type Term, type Win, withWireForm } from './term.ts'
 
 export const COUNCIL_REQUEST = 'hearsay:council'
 /** The most claims in one message. */
@@ -15,6 +15,8 @@ export const ABSENT_MAX = 32
 export type Question =
   /** With `doubts`, the sender has found no quorum. */
   | { readonly op: 'poll'; readonly doubts?: boolean }
+  /** Reads the row by which this process checks for a shared store (shared-store.ts). */
+  | { readonly op: 'read'; readonly process: string }
   | { readonly op: 'promise'; readonly id: string }
   | { readonly op: 'pull'; readonly since: number }
   | { readonly op: 'push'; readonly rows: readonly unknown[] }
@@ -41,13 +43,18 @@ export interface Answer extends Standing {
   readonly agrees: boolean
   /** It is leaving, or accepts no connections. */
   readonly declines: boolean
-  /** The seeds have dropped its address, so other members may have taken over (listing.ts). */
+  /** Other members may have taken over: the seeds have dropped it (fence.ts), or the store has overruled it (witness.ts). */
   readonly isFenced: boolean
+  /** The store has named a process that it misses: for the tie of its term, or for the one that it had won. */
+  readonly hasLostTie: boolean
+  /** Its store can break a tie, and the rank of the row that it was asked to read there. */
+  readonly hasStore: boolean
+  readonly read?: number | undefined
   /** It has just started, and a running cluster may be about to find it. */
   readonly isSought: boolean
   /** Its seeds, if they are a name or a function. */
   readonly source: string
-  /** While it has no term: the members that have failed in silence, and may grant keys. */
+  /** While it has no term, or is overruled: the members that have failed in silence, and may grant keys. */
   readonly absent: readonly Absentee[]
   /** The version of its table of claims, and the highest fencing token that it knows. */
   readonly version: number
@@ -56,9 +63,10 @@ export interface Answer extends Standing {
 }
 
 export function readQuestion(text: string): Question & { readonly term: Term | undefined } {
-  const { op, term, doubts, id, since, rows, next, token } = fieldsOf(JSON.parse(text))
+  const { op, term, doubts, id, since, rows, next, token, process } = fieldsOf(JSON.parse(text))
   const known = { term: readOptionalTerm(term) }
   if (op === 'promise') return { op, id: readId(id), ...known }
+  if (op === 'read') return { op, process: textOf(process), ...known }
   if (op === 'pull') return { op, since: readCount(since), ...known }
   if (op === 'push') return { op, rows: listOf(rows, PAGE_ROWS_MAX), ...known }
   if (op === 'accept') return { op, next: readTerm(next), token: readCount(token), ...known }
@@ -77,6 +85,9 @@ export function readAnswer(text: string): Answer {
     agrees: fields.agrees === true,
     declines: fields.declines === true,
     isFenced: fields.isFenced === true,
+    hasLostTie: fields.hasLostTie === true,
+    hasStore: fields.hasStore === true,
+    read: fields.read === undefined ? undefined : readCount(fields.read),
     isSought: fields.isSought === true,
     source: textOf(fields.source),
     absent: listOf(fields.absent, ABSENT_MAX).map(readAbsentee),
@@ -92,11 +103,24 @@ export const readCount = (value: unknown): number =>
 export const readOptionalTerm = (value: unknown): Term | undefined =>
   value === undefined ? undefined : readTerm(value)
 
+/** The store is a last seat without a name (`withWireForm`). */
 function readTerm(value: unknown): Term {
-  const { id, origin, seats } = fieldsOf(value)
-  const term = { id: readId(id), origin: readId(origin), seats: listOf(seats, SEATS_MAX) }
-  numberOf(term.seats.length, 1, SEATS_MAX)
-  return { ...term, seats: term.seats.map(readSeat) }
+  const { id, origin, seats: written, won } = fieldsOf(value)
+  const seats = listOf(written, SEATS_MAX).map(readSeat)
+  const tie = seats.at(-1)?.name === '' ? readCount(Number(seats.pop()?.process)) : undefined
+  numberOf(seats.length, 1, SEATS_MAX)
+  const term = { id: readId(id), origin: readId(origin), seats, tie }
+  return withWireForm({ ...term, won: won === undefined ? undefined : readWin(won) })
+}
+
+function readWin(value: unknown): Win {
+  const { origin, tie, winner, losers } = fieldsOf(value)
+  return {
+    origin: readId(origin),
+    tie: readCount(tie),
+    winner: textOf(winner),
+    losers: listOf(losers, SEATS_MAX).map((address) => textOf(address)),
+  }
 }
 
 function readId(value: unknown): string {

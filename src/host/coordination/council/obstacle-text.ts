@@ -17,6 +17,8 @@ export function obstacleText(obstacle: Obstacle): string {
       return `${shown(obstacle.names)} has not answered, and its tags are too full to show its release; check its load and its TCP port, or shorten its tags`
     case 'fenced':
       return 'the name or function in join no longer lists this member, or gives no answer, so other members may be granting keys behind a partition; check the network and the name server'
+    case 'overruled':
+      return 'the store has let the voters behind a partition go on too, as after a failover that loses commits, so this member grants no key until it reaches them; check the network, and replicate the database synchronously'
     case 'absent':
       return absenceText(obstacle)
     case 'unheard':

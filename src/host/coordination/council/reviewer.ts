@@ -10,10 +10,11 @@ import type { Alarm } from '../../base/clock.ts'
 import type { CoordinationHost } from '../base/host.ts'
 import type { Records } from './envoy.ts'
 import type { Fence } from './fence.ts'
-import { type Finding, type ReviewParts, registrarsOf, review, wantedSeats } from './review.ts'
+import { mayHaveWitness, namesForWitness, wantedSeats } from './next-seats.ts'
+import { type Finding, type ReviewParts, registrarsOf, review } from './review.ts'
 import type { Obstacle } from './roll-call-rule.ts'
 import { SEASON_MS } from './seating.ts'
-import { isQuorum, SEATS_MAX, type Seat, type Term } from './term.ts'
+import { isQuorum, proposerOf, SEATS_MAX, type Seat, type Term } from './term.ts'
 
 /** Each further rank reviews this much later. */
 const RANK_MS = 250
@@ -60,6 +61,8 @@ export class Reviewer {
   #doubts = false
   /** The doubt comes from a call of this node. Polls pass on no other, or the seats would poll each other for ever. */
   #isOwnDoubt = false
+  /** The next review waits neither for its pause nor for late seats. */
+  #isHurried = false
   /** A member or the term has changed since the last review began. */
   #isStale = false
   /** A leave need not wait for a hand-over of the seat any more. */
@@ -89,9 +92,23 @@ export class Reviewer {
     else this.#by(this.#nextReviewMs)
   }
 
-  /** Among many, only seats and registrars call the roll. They learn from a poll that the others miss the council. */
+  /** A call has waited long enough for late seats. Once the store has been asked, that is an ordinary doubt. */
+  hurry(): void {
+    const term = this.#term
+    if (term?.tie === undefined) return
+    this.#isHurried ||= this.#isSeat && !this.#parts.witness.isSpent(term)
+    this.doubt()
+  }
+
+  /**
+   * Another member misses the council, and may lack the right to act: only seats ask the store, and among many only
+   * seats and registrars call the roll.
+   */
   takeDoubt(): void {
-    if (this.#host.roster.isFew || !this.#mayCallRoll || this.#isReviewing) return
+    const mayAct = this.#host.roster.isFew
+      ? this.#isSeat && this.#term?.tie !== undefined
+      : this.#mayCallRoll
+    if (!mayAct || this.#isReviewing) return
     this.#doubts = true
     this.#plan()
   }
@@ -110,7 +127,7 @@ export class Reviewer {
   adopted(ownSeat: Seat | undefined): void {
     this.#ownSeat = ownSeat
     this.adoptedMs = this.#host.clock.now()
-    this.#hasResigned = false
+    this.#hasResigned = this.#isHurried = false
     this.obstacle = undefined
     this.#parts.envoy.failures = 0
     this.memberChanged()
@@ -159,7 +176,8 @@ export class Reviewer {
   /** The earliest time of the next review. Two proposers that fail together pause for different times. */
   get #nextReviewMs(): Millis {
     const { envoy } = this.#parts
-    const pauseMs = envoy.failures === 0 ? 0 : backOffMs(envoy.failures, PAUSE_MS_MIN, PAUSE_MS_MAX)
+    const isAtOnce = envoy.failures === 0 || this.#isHurried
+    const pauseMs = isAtOnce ? 0 : backOffMs(envoy.failures, PAUSE_MS_MIN, PAUSE_MS_MAX)
     const stuckMs = this.#promisedMs + STUCK_ANSWERS * envoy.answerMs
     return Math.max(
       this.#reviewedMs + pauseMs * (1 + (this.#rank % 8) / 4),
@@ -170,7 +188,7 @@ export class Reviewer {
   /** Whether this node has promised a term to another member that may still complete it. */
   get #isAwaiting(): boolean {
     const { isChanging, promised } = this.#parts.acceptor
-    const proposer = promised.slice(promised.indexOf(' ') + 1)
+    const proposer = proposerOf(promised)
     const seat = this.#term?.seats.find(({ process }) => process === proposer)
     const isGone = seat !== undefined && !this.#parts.attendance.mayLive(seat)
     return isChanging && proposer !== this.#host.processId && !isGone
@@ -196,7 +214,8 @@ export class Reviewer {
     if (!this.#isSeat && !this.#doubts && !roster.isFew)
       return this.#by(nowMs + (isEarly ? EARLY_REGISTRY_MS : REGISTRY_MS))
     const isUrgent = this.#doubts || this.#isStale || this.#isLacking
-    if (isUrgent) this.#by(Math.max(nowMs + RANK_MS * this.#rank, this.#nextReviewMs))
+    const turnMs = this.#isHurried ? nowMs : nowMs + RANK_MS * this.#rank
+    if (isUrgent) this.#by(Math.max(turnMs, this.#nextReviewMs))
   }
 
   /** Whether the term needs a successor, or a roll call has not found one yet. */
@@ -206,6 +225,7 @@ export class Reviewer {
     if (term === undefined || this.obstacle !== undefined) return true
     if (!this.#isSeat) return !isQuorum(term, attendance.mayLive)
     if (acceptor.isChanging || !term.seats.every(attendance.mayLive)) return true
+    if (this.#parts.witness.isSpent(term) || this.#parts.witness.isOverruled) return true
     const declines = this.state === 'leaving' || this.#host.roster.isLeafAmongOthers
     return declines && !this.#hasResigned
   }
@@ -230,16 +250,18 @@ export class Reviewer {
     const turnMs = this.#firstRollCallMs
     if (clock.now() < turnMs && !this.#doubts)
       return this.#by(Math.min(turnMs, clock.now() + REGISTRY_MS))
-    this.#isStale = false
     const isFirst = this.#isSeat && this.#rank === 0
     if (isFirst) this.#parts.spread()
+    if (isFirst && this.#term && this.state === 'running')
+      this.#parts.sharedStore.check(namesForWitness(this.#parts, this.#term))
     const isWanted =
       this.#isLacking &&
       (this.#isSeat ||
         ((this.#mayCallRoll || this.obstacle !== undefined) && this.state !== 'leaving'))
     const isAlone = this.#term === undefined && roster.names.size < 2
-    if (this.#doubts || (isWanted && !isAlone) || (isFirst && this.#wantsOtherSeats()))
-      void this.#review()
+    const isDue = this.#doubts || (isWanted && !isAlone) || (isFirst && this.#wantsOtherSeats())
+    this.#isStale = false
+    if (isDue) void this.#review()
     else if (isFirst) this.#planUpkeep()
   }
 
@@ -247,9 +269,14 @@ export class Reviewer {
     const { envoy } = this.#parts
     const needsRollCall = this.#parts.fence.isUp && this.#parts.fence.mayEnd
     const mayCallRoll = this.#mayCallRoll && this.#host.clock.now() >= this.#firstRollCallMs
-    const options = { doubts: this.#isOwnDoubt, mayCallRoll, needsRollCall }
+    const options = {
+      doubts: this.#isOwnDoubt,
+      isHurried: this.#isHurried,
+      mayCallRoll,
+      needsRollCall,
+    }
     const before = this.#term
-    this.#doubts = this.#isOwnDoubt = false
+    this.#doubts = this.#isOwnDoubt = this.#isHurried = false
     this.#isReviewing = true
     // Only the end of the node rejects a review.
     const finding = await review(this.#parts, options).catch((): Finding => ({ kind: 'failed' }))
@@ -272,10 +299,14 @@ export class Reviewer {
   }
 
   #wantsOtherSeats(): boolean {
-    const seats = this.#term?.seats ?? []
+    const { seats = [], tie, won } = this.#term ?? {}
+    if (mayHaveWitness(this.#parts, seats) !== (tie !== undefined)) return true
+    const isSilent = (address: string) => this.#parts.attendance.isSilentAt(address)
+    if (won !== undefined && !won.losers.some(isSilent) && this.#isStale) return true
     const hasMoved = ({ name, address }: Seat) => this.#host.roster.addressOf(name) !== address
     if (seats.some(hasMoved) || this.#host.clock.now() >= this.#lookUpMs) return true
-    return wantedSeats(this.#parts).some((name, at) => name !== seats[at]?.name)
+    const wanted = wantedSeats(this.#parts)
+    return wanted.length !== seats.length || wanted.some((name, at) => name !== seats[at]?.name)
   }
 
   /** When to look for seats that the seeds have not listed yet, as a name does until they are healthy. */

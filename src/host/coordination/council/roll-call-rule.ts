@@ -45,7 +45,7 @@ export type Obstacle =
       /** The wait ends when the seeds have dropped them. */
       readonly isComplete: boolean
     }
-  | { readonly kind: 'fenced' | 'no-listing' | 'starting' | 'leases' | 'only-leaves' }
+  | { readonly kind: 'fenced' | 'no-listing' | 'overruled' | 'starting' | 'leases' | 'only-leaves' }
 
 /** Undefined if the members that have answered may found a term. */
 export function judgeRollCall(facts: RollCallFacts): Obstacle | undefined {

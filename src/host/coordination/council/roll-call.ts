@@ -16,7 +16,7 @@ import type { CoordinationHost } from '../base/host.ts'
 import { LEASE_MS, SETTLE_MS } from '../base/times.ts'
 import { openTerms } from './acceptor.ts'
 import type { Attendance } from './attendance.ts'
-import type { Answers, Envoy } from './envoy.ts'
+import { type Answers, type Envoy, isIn } from './envoy.ts'
 import { DELISTED_MS, type Listed, type Listing } from './listing.ts'
 import type { Absentee } from './messages.ts'
 import type { ReleaseCheck } from './release-check.ts'
@@ -27,7 +27,6 @@ import {
   type SeedFacts,
 } from './roll-call-rule.ts'
 import type { Seat } from './term.ts'
-import { isIn } from './term-change.ts'
 
 /** The most addresses that are dialled at once. */
 const DIALS_MAX = 32
@@ -209,7 +208,8 @@ class RollCall {
     const seats = seatsOf(answers).filter(
       (seat) => !isIn(answers)(seat) && !attendance.hasEnded(seat),
     )
-    const reported = hasTerm ? [] : [...answers.values()].flatMap(({ absent }) => absent)
+    const reports = [...answers.values()].filter(({ hasLostTie }) => !hasTerm || hasLostTie)
+    const reported = reports.flatMap(({ absent }) => absent)
     const silent = [...attendance.silent.filter((one) => !attendance.isExcused(one)), ...reported]
     return [
       ...seats,

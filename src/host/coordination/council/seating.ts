@@ -1,5 +1,5 @@
 // Chooses the seats of the next term, without clock or I/O. Seats stay where they are, go to processes that are
-// likely to last, and spread over hosts.
+// likely to last, and spread over zones and hosts.
 
 import type { Millis } from '../../../core/index.ts'
 import { SEATS_MAX } from './term.ts'
@@ -7,13 +7,19 @@ import { SEATS_MAX } from './term.ts'
 /** A further seat goes only to a process of this age, so scripts and cron pods get none. */
 export const SEASON_MS = 60_000
 /** Processes that start within this time of the oldest one need not wait for that. */
-const TOGETHER_MS = 15_000
+export const TOGETHER_MS = 15_000
 
 export interface Applicant {
   readonly name: string
   readonly host: string
+  /** Its tag `zone`. A member without one counts as a zone of its host. */
+  readonly zone?: string | undefined
   /** When its process began, by the clock of this node. */
   readonly bornMs: Millis
+  /** A lasting process had its name or address before, so it is no script. */
+  readonly isReturning?: boolean
+  /** It is known to have the store of this node. */
+  readonly hasStore?: boolean
 }
 
 export interface Applicants<T extends Applicant> {
@@ -23,41 +29,72 @@ export interface Applicants<T extends Applicant> {
   /** The number of seats before. A vacated seat is filled at once. */
   readonly size: number
   readonly nowMs: Millis
+  /** `isDoubled` holds for all members, and not only for these. */
+  readonly isDoubled?: boolean
 }
 
-/** The first seat, which breaks a tie, comes first. */
+/** The failures that the seats should outlast, the larger first. */
+const DOMAINS = [({ host, zone }: Applicant) => zone ?? host, ({ host }: Applicant) => host]
+
+/** Returns the test of whether one of these processes is likely to last. */
+export function seasonedAmong(all: readonly Applicant[], nowMs: Millis) {
+  const oldestMs = all.reduce((min, { bornMs }) => Math.min(min, bornMs), nowMs)
+  const latestMs = Math.max(nowMs - SEASON_MS, oldestMs + TOGETHER_MS)
+  return ({ bornMs, isReturning = false }: Applicant) => isReturning || bornMs <= latestMs
+}
+
+/** Whether at least half of the members are young, as during a deployment with overlap. */
+export function isDoubled(all: readonly Applicant[], nowMs: Millis): boolean {
+  return 2 * all.filter(seasonedAmong(all, nowMs)).length <= all.length
+}
+
+/** The first seat, which breaks a tie unless a store does, comes first. It is seasoned if any is. */
 export function chooseSeats<T extends Applicant>(applicants: Applicants<T>): readonly T[] {
   const { staying, size, nowMs } = applicants
-  const others = [...applicants.others].sort((one, other) => one.bornMs - other.bornMs)
-  const oldestMs = Math.min(...[...staying, ...others.slice(0, 1)].map(({ bornMs }) => bornMs))
-  const latestMs = Math.max(nowMs - SEASON_MS, oldestMs + TOGETHER_MS)
-  const seasoned = others.filter(({ bornMs }) => bornMs <= latestMs)
-  const seats = spread([], [...staying, ...seasoned], SEATS_MAX)
-  const filled = spread(seats, others.slice(seasoned.length), size)
-  const kept = new Set(withoutDecidingHost(filled))
-  return [...staying, ...others].filter((one) => kept.has(one))
+  const others = applicants.others.toSorted((one, other) => one.bornMs - other.bornMs)
+  const all = [...staying, ...others]
+  const isSeasoned = seasonedAmong(all, nowMs)
+  const isYoung = (one: T) => !isSeasoned(one)
+  const lasting = spread([], [...staying, ...others.filter(isSeasoned)], SEATS_MAX)
+  const usual = withoutDecidingDomain(spread(lasting, others.filter(isYoung), size))
+  const mayHalve = applicants.isDoubled && 2 * usual.filter(isSeasoned).length >= usual.length
+  const even = mayHalve ? evenSeats(all.filter(isSeasoned), all.filter(isYoung)) : undefined
+  const chosen = all.filter((one) => (even ?? usual).includes(one))
+  return [...chosen.filter(isSeasoned), ...chosen.filter(isYoung)]
 }
 
-/** Adds seats up to this size, each on a host with the fewest. Of equal ones, the earlier in the pool wins. */
+/** Old and young processes get as many seats each, so that the store can let either half go on. */
+function evenSeats<T extends Applicant>(old: readonly T[], young: readonly T[]) {
+  const half = Math.min(old.length, Math.floor(SEATS_MAX / 2))
+  const withStore = (pool: readonly T[]) => pool.filter(({ hasStore }) => hasStore)
+  const seats = spread(spread([], withStore(old), half), withStore(young), 2 * half)
+  return seats.length === 2 * half && withStore(old).length >= half ? seats : undefined
+}
+
+/** Adds seats up to this size, each in a zone and then on a host with the fewest. Of equal ones, the earlier in the pool wins. */
 function spread<T extends Applicant>(chosen: readonly T[], pool: readonly T[], size: number): T[] {
   const [seats, rest] = [[...chosen], new Set(pool)]
+  const crowdOf = (one: T) =>
+    DOMAINS.reduce((sum, domainOf) => sum * SEATS_MAX + countIn(domainOf, one, seats), 0)
   while (seats.length < size && rest.size > 0) {
-    const best = [...rest].reduce((one, other) =>
-      countOn(other, seats) < countOn(one, seats) ? other : one,
-    )
+    const best = [...rest].reduce((one, other) => (crowdOf(other) < crowdOf(one) ? other : one))
     seats.push(best)
     rest.delete(best)
   }
   return seats
 }
 
-/** From three hosts on, the council must outlast the loss of any one. */
-function withoutDecidingHost<T extends Applicant>(seats: readonly T[]): readonly T[] {
-  if (new Set(seats.map(({ host }) => host)).size < 3) return seats
-  const spare = seats.findLast((seat) => 2 * countOn(seat, seats) >= seats.length)
-  return spare ? withoutDecidingHost(seats.filter((seat) => seat !== spare)) : seats
+/** From three zones or hosts on, the council must outlast the loss of any one. */
+function withoutDecidingDomain<T extends Applicant>(seats: readonly T[]): readonly T[] {
+  for (const domainOf of DOMAINS) {
+    if (new Set(seats.map(domainOf)).size < 3) continue
+    const decides = (seat: T) => 2 * countIn(domainOf, seat, seats) >= seats.length
+    const spare = seats.findLastIndex(decides)
+    if (spare >= 0) return withoutDecidingDomain(seats.toSpliced(spare, 1))
+  }
+  return seats
 }
 
-function countOn({ host }: Applicant, seats: readonly Applicant[]): number {
-  return seats.filter((seat) => seat.host === host).length
+function countIn(domainOf: (one: Applicant) => string, one: Applicant, all: readonly Applicant[]) {
+  return all.filter((seat) => domainOf(seat) === domainOf(one)).length
 }

@@ -67,8 +67,9 @@ export const isApart = ({ kind }: CouncilState): boolean => kind === 'split' || 
 
 /** Whether the obstacle is likely to outlast a vote. */
 export function isLasting({ obstacle }: CouncilState): boolean {
-  return ['absent', 'fenced', 'leases', 'outdated'].includes(obstacle?.kind ?? '')
+  return ['absent', 'fenced', 'leases', 'outdated', 'overruled'].includes(obstacle?.kind ?? '')
 }
 
 /** Whether other members may grant keys without this council, so that its holders must stop. */
-export const isFenced = ({ obstacle }: CouncilState): boolean => obstacle?.kind === 'fenced'
+export const isFenced = ({ obstacle }: CouncilState): boolean =>
+  obstacle?.kind === 'fenced' || obstacle?.kind === 'overruled'

@@ -7,9 +7,20 @@
 // Invariant: a quorum of the new seats has each claim that a quorum of the old ones had voted for. Such a grant and the
 // promises share a seat, which gave its vote before its promise.
 
-import { type Answers, type Envoy, gather } from './envoy.ts'
+import { invariant } from '../../base/invariant.ts'
+import { openTerms } from './acceptor.ts'
+import { type Answers, type Envoy, gather, isIn } from './envoy.ts'
 import type { Answer, Question } from './messages.ts'
-import { epochOf, idOf, isQuorum, type Seat, type Term } from './term.ts'
+import {
+  epochOf,
+  idOf,
+  isQuorum,
+  isSameSeating,
+  type Seat,
+  type Term,
+  type Win,
+  withWireForm,
+} from './term.ts'
 import type { Tokens } from './tokens.ts'
 
 export interface Proposal {
@@ -18,6 +29,9 @@ export interface Proposal {
   readonly polled: Answers
   /** Undefined for a roll call, which begins a new line of terms. */
   readonly origin: string | undefined
+  /** The store breaks a tie of the new term. */
+  readonly hasWitness: boolean
+  readonly won?: Win | undefined
   /** Whether the members that have agreed may end all terms that the standings show as open. */
   readonly consents: (standings: Answers, agreed: Answers) => boolean
 }
@@ -30,21 +44,17 @@ export interface ProposerParts {
 
 type Task = (name: string, polled: Answer) => Promise<Answer | undefined>
 
-/** Whether the process of a seat is among those that have answered. */
-export const isIn =
-  (answers: Answers) =>
-  ({ name, process }: Seat): boolean =>
-    answers.get(name)?.process === process
-
 /** Resolves with the term if it has been chosen. The caller then spreads it. */
 export async function changeTerm(
   parts: ProposerParts,
   proposal: Proposal,
 ): Promise<Term | undefined> {
   const { envoy, tokens } = parts
-  const { polled, consents, seats } = proposal
+  const { polled, consents, seats, won } = proposal
   const id = idOf(epochAfter(polled), parts.processId)
-  const next = { id, origin: proposal.origin ?? id, seats }
+  const tie = proposal.hasWitness ? tieOf(proposal, id) : undefined
+  const next = withWireForm({ id, origin: proposal.origin ?? id, seats, tie, won })
+  invariant(tie === undefined || seats.length % 2 === 0, 'only an even term has a witness')
   /** Undefined unless enough members have completed the task. Without `standings`, their own answers name the terms. */
   const phase = async (task: Task, standings?: Answers) => {
     const isEnough = (done: Answers) =>
@@ -75,6 +85,13 @@ export async function changeTerm(
   const question = { op: 'accept', next, token: tokens.highest } as const
   const accept: Task = async (name, answer) => (await push(name, answer)) && agreed(name, question)
   return (await phase(accept, promises)) && next
+}
+
+/** Repeated attempts share their tie, so that each replaces the one before. */
+function tieOf({ origin, polled, seats }: Proposal, id: string): number {
+  const [, ...attempts] = openTerms(polled.values())
+  const same = attempts.find((one) => one.origin === origin && isSameSeating(one.seats, seats))
+  return same?.tie ?? epochOf(id)
 }
 
 /** The first term of a lone process has the lowest epoch, so it yields to any council that it meets. */

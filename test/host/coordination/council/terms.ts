@@ -7,7 +7,7 @@ export const seatOf = (name: string): Seat => ({ name, process: name, address: `
 export const ballot = (epoch: number): string => idOf(epoch, 'proposer')
 
 export function termOf(epoch: number, names: string): Term {
-  return { id: ballot(epoch), origin: ballot(0), seats: [...names].map(seatOf) }
+  return { id: ballot(epoch), origin: ballot(0), seats: [...names].map(seatOf), tie: undefined }
 }
 
 export const among = (names: string) => (seat: Seat) => names.includes(seat.name)

@@ -16,7 +16,7 @@ import type { Counter, VoterClient } from '../protocol/voter-client.ts'
 export interface BallotParts {
   readonly host: Pick<CoordinationHost, 'paths' | 'roster' | 'selfName'>
   readonly client: Pick<VoterClient, 'send'>
-  readonly council: Pick<Council, 'doubt' | 'isMixed' | 'seatsFor' | 'term'>
+  readonly council: Pick<Council, 'doubt' | 'expectSeats' | 'isMixed' | 'seatsFor' | 'term'>
   readonly traces: Pick<Traces, 'rowsOf'>
 }
 
@@ -217,6 +217,9 @@ class Ballot implements Counter {
     if (this.#stateByMember.get(member) !== 'asked') return
     this.#stateByMember.set(member, 'late')
     this.#advance()
+    if (this.#resolve === undefined) return
+    const { untilMs } = this.#round.request.put
+    this.#cancels.push(this.#parts.council.expectSeats(() => this.#advance(), untilMs))
   }
 
   #hasQuorum(has: (name: string) => boolean): boolean {

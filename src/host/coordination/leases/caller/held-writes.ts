@@ -23,7 +23,7 @@ const MAY_STAY =
   'its changes of shared values may or may not stay, so read them before you repeat it'
 
 export interface HeldWritesParts {
-  readonly council: Pick<Council, 'hasEnded' | 'term'>
+  readonly council: Pick<Council, 'expectSeats' | 'hasEnded' | 'term'>
   readonly host: CoordinationHost
   readonly writes: EarlierWrites
 }
@@ -65,7 +65,9 @@ export class HeldWrites {
     const wanted = { marks: this.#parts.writes.reads.marks('written'), count: this.count }
     if (lease.loss === undefined && this.#lacking(wanted).length === 0) return undefined
     this.#waiting++
+    const cancel = this.#parts.council.expectSeats(() => {})
     return this.#await(name, lease, wanted).finally(() => {
+      cancel()
       if (--this.#waiting === 0) this.#countByMember.clear()
     })
   }
@@ -94,7 +96,7 @@ export class HeldWrites {
   /** The members to wait for; none if enough have the writes. */
   #lacking({ count, marks }: Wanted): readonly string[] {
     const { council, host, writes } = this.#parts
-    const term = { seats: council.term?.seats ?? [] }
+    const term = council.term ?? { seats: [], tie: undefined }
     const lacks = (name: string) =>
       name !== host.selfName &&
       (this.#countByMember.get(name) ?? 0) < count &&

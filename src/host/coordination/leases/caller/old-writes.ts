@@ -16,7 +16,7 @@ const RETRY_MS = 60_000
 
 export interface OldWritesParts {
   readonly host: Pick<CoordinationHost, 'clock' | 'selfName'>
-  readonly council: Pick<Council, 'term'>
+  readonly council: Pick<Council, 'expectSeats' | 'term'>
   readonly writes: EarlierWrites
 }
 
@@ -55,15 +55,15 @@ export class OldWrites {
   /** Catches up with the seats. Resolves with those that a quorum lacks. */
   askSeats(): Promise<readonly string[]> {
     const { council, host, writes } = this.#parts
-    const seats = council.term?.seats ?? []
-    const missing = new Set(seats.map(({ name }) => name))
-    return new Promise((resolve, reject) => {
-      const ask = async (name: string) => {
-        if (name === host.selfName || (await writes.catchUp(this.#waitMs, { name })))
-          missing.delete(name)
-        if (isQuorum({ seats }, (seat) => !missing.has(seat.name))) resolve([])
-      }
-      Promise.all([...missing].map(ask)).then(() => resolve([...missing]), reject)
-    })
+    const term = council.term ?? { seats: [], tie: undefined }
+    const missing = new Set(term.seats.map(({ name }) => name))
+    const { promise, reject, resolve } = Promise.withResolvers<readonly string[]>()
+    const ask = async (name: string) => {
+      if (name === host.selfName || (await writes.catchUp(this.#waitMs, { name })))
+        missing.delete(name)
+      if (isQuorum(term, (seat) => !missing.has(seat.name))) resolve([])
+    }
+    Promise.all([...missing].map(ask)).then(() => resolve([...missing]), reject)
+    return promise.finally(council.expectSeats(() => this.askSeats().then(resolve, reject)))
   }
 }
