@@ -135,7 +135,7 @@ test('a write that misses its acks rejects, names the member, and still spreads'
     expect.objectContaining({
       code: 'HEARSAY_TIMEOUT',
       reason: 'unconfirmed',
-      message: expect.stringMatching(/1 of 2 members .* check n2 /),
+      message: expect.stringMatching(/1 of 2 members .* check the load and the network of n2/),
     }),
   )
   await cluster.run(2000)

@@ -364,7 +364,7 @@ describe("a write with acks: 'all'", () => {
     cluster.crash('n3')
     const set = (timeoutMs: number) =>
       cluster.complete(map(cluster, 'n1').set('k', 1, { acks: 'all', timeoutMs }))
-    await expect(set(500)).rejects.toThrow(/2 of 3 members .* check n3 /)
+    await expect(set(500)).rejects.toThrow(/2 of 3 members .* check the load and the network of n3/)
     expect(await set(600_000)).toEqual({ acked: 2, needed: 2 })
   })
 
