@@ -38,7 +38,7 @@ export const errorTable = {
       lost: {
         cause: 'The lease or `ttlMs` ended while your callback ran.',
         retry: 'Only if idempotent: it ran, perhaps beside the next holder.',
-        next: 'Stop when `signal` aborts. Raise `ttlMs`, or find out why the [lease](guarantees/leases.md) was not renewed.',
+        next: 'Stop when `signal` aborts. Raise `ttlMs`, or find out why the [lease](guarantees/locks.md#leases) was not renewed.',
       },
       unconfirmed: {
         cause:

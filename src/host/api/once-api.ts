@@ -46,7 +46,7 @@ export interface LockOptions extends LeaseOptions {
 
 /** A lock that `acquire` has taken. With `await using`, the end of the block releases it. */
 export interface LockHandle extends AsyncDisposable {
-  /** The [fencing token](guide/fencing.md) of this grant: an integer that is higher than that of each earlier grant of the key. It needs a `bigint` column. */
+  /** The [fencing token](guide/locks.md#fencing-tokens) of this grant: an integer that is higher than that of each earlier grant of the key. It needs a `bigint` column. */
   readonly token: number
   /** Aborts when the lock expires or is lost, and when this node leaves or closes. */
   readonly signal: AbortSignal
@@ -83,7 +83,7 @@ export interface OnceOptions extends ClaimOptions, LeaseOptions {
 
 /** The argument of a job that `once`, `singleton` or `lock` runs. */
 export interface OnceRun {
-  /** The [fencing token](guide/fencing.md) of this grant: an integer that is higher than that of each earlier grant of the key. It needs a `bigint` column. */
+  /** The [fencing token](guide/locks.md#fencing-tokens) of this grant: an integer that is higher than that of each earlier grant of the key. It needs a `bigint` column. */
   readonly token: number
   /**
    * Aborts when this node leaves or closes, or loses the key. If a job has taken the signal and ends after it has aborted,

@@ -17,7 +17,9 @@ const ITEMS_MAX = 5000
 const HEARSAY_TOKEN = randomBytes(32).toString('hex')
 
 const recipe = (language: string) =>
-  page('docs/guide/fencing.md').blocks.find((block) => block.language === language)?.code
+  page('docs/guide/locks.md').blocks.find(
+    (block) => block.language === language && block.code.includes('carts'),
+  )?.code
 
 /** Each step fails if it runs twice. Release N has the first N. */
 const STEPS = [

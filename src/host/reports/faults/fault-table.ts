@@ -131,7 +131,7 @@ const counted = {
     fix: 'check the network, or raise leaseMs if the process was blocked',
     metrics: ['leases_lost_total'],
     alerts: ['HearsayLeaseLost'],
-    page: 'guarantees/leases.md',
+    page: 'guarantees/locks.md#leases',
   },
   'lock-wait': {
     says: 'a call did not get its lock in time',
