@@ -25,7 +25,7 @@ import { viewOf } from './kernel/port/views.ts'
 import { step } from './kernel/step.ts'
 import { unconfirmedWrites } from './replication/handing-over.ts'
 import { stateTimers } from './replication/handlers.ts'
-import { keepMs } from './replication/partners.ts'
+import { keepMs, partnerNames } from './replication/partners.ts'
 import { makeReplicationState, type StateTask } from './replication/replication-state.ts'
 import { stateService } from './replication/service.ts'
 import type { StateParts } from './replication/state-parts.ts'
@@ -76,7 +76,8 @@ export class Core implements Machine, Reads {
   }
 
   memberViews(): readonly MemberView[] {
-    const views = [...this.#parts.members.rows].filter((row) => row.known).map(viewOf)
+    const views: MemberView[] = []
+    for (const row of this.#parts.members.rows) if (row.known) views.push(viewOf(row))
     for (const view of this.#parts.departed.views) {
       if (this.#parts.members.find(view.name) === undefined) views.push(view)
     }
@@ -86,6 +87,14 @@ export class Core implements Machine, Reads {
   memberView(name: string): MemberView | undefined {
     const row = this.#parts.members.find(name)
     return row?.known === true ? viewOf(row) : this.#parts.departed.find(name)
+  }
+
+  peerNames(): readonly string[] {
+    return partnerNames(this.#parts)
+  }
+
+  get aliveCount(): number {
+    return this.#parts.members.aliveCount
   }
 
   evidence(name: string): readonly Evidence[] {

@@ -26,6 +26,9 @@ export function withStep(machine: Machine & Reads, step: Machine['step']): Machi
     get size() {
       return machine.size
     },
+    get aliveCount() {
+      return machine.aliveCount
+    },
     get clusterSize() {
       return machine.clusterSize
     },
@@ -46,6 +49,7 @@ export function withStep(machine: Machine & Reads, step: Machine['step']): Machi
     },
     memberViews: () => machine.memberViews(),
     memberView: (name) => machine.memberView(name),
+    peerNames: () => machine.peerNames(),
     evidence: (name) => machine.evidence(name),
     watched: () => machine.watched(),
     graceMs: (now) => machine.graceMs(now),

@@ -21,6 +21,10 @@ const makeKernel: MakeMachine = (config, random) => {
     get health() {
       return parts.awareness.score
     },
+    get aliveCount() {
+      return parts.members.aliveCount
+    },
+    peerNames: () => [],
     memberViews,
     memberView: (name) => memberViews().find((view) => view.name === name),
     evidence: (name) => parts.evidenceLog.about(name),

@@ -1,6 +1,6 @@
 // The reads of a core that has nothing waiting and is never busy. The fake cores build on it.
 
-import { ipv4, makeConfig } from '../../src/core/index.ts'
+import { ipv4, isLiving, type MemberView, makeConfig } from '../../src/core/index.ts'
 import { wireSettings } from '../../src/core/kernel/assemble.ts'
 import { noState } from './no-state.ts'
 
@@ -17,6 +17,17 @@ export abstract class IdleReads {
   readonly dialled = () => []
   readonly patienceMs = () => 0
   readonly graceMs = () => 0
+
+  abstract memberViews(): readonly MemberView[]
+
+  get aliveCount(): number {
+    return this.memberViews().filter(({ status }) => status === 'alive').length
+  }
+
+  peerNames(): readonly string[] {
+    const [, ...others] = this.memberViews()
+    return others.filter((view) => view.hearsay && isLiving(view)).map(({ name }) => name)
+  }
 
   get clusterSize(): number {
     return this.size

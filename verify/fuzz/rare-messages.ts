@@ -36,6 +36,7 @@ const USER_MESSAGES = [
   ),
   encodeWitnessMessage({ kind: 'request', seqNo: 1, incarnation: 1, node: 'n1' }),
   encodeWitnessMessage({ kind: 'refused', seqNo: 1, incarnation: 1, node: 'n1' }),
+  encodeWitnessMessage({ kind: 'list', crashes: [{ position: 1, incarnation: 1, accuser: 2 }] }),
   encodeSummary({ kind: 'summary', salt: 1, sums: new Uint8Array(256) }),
   encodeRequest([missed], 1000, { byTcp: true }) ?? [],
   encodeReceipt({ author: 'n1', generation: 1, held: [{ from: 1, to: 2 }] }),

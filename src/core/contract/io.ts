@@ -98,6 +98,8 @@ export interface Reads {
   /** Ourselves, members, and dead or left ones that are still remembered (at most 10 000, 24 h). */
   memberViews(): readonly MemberView[]
   memberView(name: string): MemberView | undefined
+  /** The other living members that run hearsay. */
+  peerNames(): readonly string[]
   /** The evidence about a member, as it was recorded, at most 64 entries; empty if unknown. */
   evidence(name: string): readonly Evidence[]
   /** The ring neighbours to which the host should keep a connection; see the command `link-lost`. */
@@ -110,6 +112,8 @@ export interface Reads {
   dialled(): readonly JoinTarget[]
   /** Members that are alive or suspect, including ourselves. */
   readonly size: number
+  /** The same without suspects. */
+  readonly aliveCount: number
   /**
    * The members of which a majority is more than half: ourselves, the other living ones, and failed ones that no
    * new member has replaced.

@@ -5,7 +5,9 @@ import type { Address } from '../base/address.ts'
 import { withoutAuthor } from '../wire/authors.ts'
 import type { Message } from '../wire/messages.ts'
 import { receiveIndirectPing, receivePing } from './members/answering-pings.ts'
-import { endCrashRound, takeCrashReport } from './members/crash-checks.ts'
+import { endCrashRound } from './members/crash-checks.ts'
+import { gossipList } from './members/crash-lists.ts'
+import { endTimeToRefute, takeCrashReport } from './members/crash-reports.ts'
 import { awaitRestart } from './members/healing.ts'
 import { judgeAlive } from './members/join-packets.ts'
 import { sendHeldJoins } from './members/join-sending.ts'
@@ -87,6 +89,7 @@ export const due: DueTable = {
   nack: (parts, { seqNo }) => relayNackDue(parts, seqNo),
   suspicion: (parts, { name }) => suspicionEnded(parts, name),
   crash: (parts, { seqNo }) => endCrashRound(parts, seqNo),
+  'crash-list': (parts) => gossipList(parts),
   restart: (parts, { name, tries }) => awaitRestart(parts, name, tries),
   'own-name-conflict': (parts) => ownNameConflictDue(parts),
   refute: (parts) => {
@@ -127,7 +130,9 @@ function suspicionEnded(parts: Parts, name: string): void {
     const atMs = parts.now + parts.config.probeIntervalMs
     return parts.timers.set(`suspicion:${name}`, atMs, { kind: 'suspicion', name })
   }
-  const { incarnation } = member
+  const { incarnation, suspicion } = member
+  if (suspicion.report?.incarnation === incarnation)
+    return endTimeToRefute(parts, member, suspicion.report)
   const from = parts.members.self.name
   parts.evidenceLog.add(name, { kind: 'dead', atMs: parts.now, by: from, incarnation, heldMs })
   const accusation = { node: name, incarnation, from }

@@ -7,9 +7,10 @@ import { crc32 } from '../wire/crc32.ts'
 import { isKeyMessage } from '../wire/key-messages.ts'
 import { OWN_TAG } from '../wire/own-messages.ts'
 import { unescapeRaw } from '../wire/raw-messages.ts'
-import { isWitnessMessage } from '../wire/witness-messages.ts'
+import { decodeWitnessMessage, isWitnessMessage } from '../wire/witness-messages.ts'
+import { takeCrashList } from './members/crash-reports.ts'
 import { receiveWitness } from './members/witnesses.ts'
-import { notify, type Parts } from './port/parts.ts'
+import { drop, notify, type Parts } from './port/parts.ts'
 import { queueUserRumor } from './port/rumors.ts'
 import { receiveCase } from './queries/evidence-queries.ts'
 import { receiveKeys } from './queries/key-queries.ts'
@@ -28,12 +29,19 @@ export function receiveUser(parts: Parts, payload: Uint8Array, { from, member }:
   if (payload.length === 0) return
   const raw = unescapeRaw(payload)
   if (raw !== undefined) return takeRaw(parts, { message: payload, payload: raw }, { from, member })
-  if (isWitnessMessage(payload)) return receiveWitness(parts, payload, member)
+  if (isWitnessMessage(payload)) return takeCrashMessage(parts, payload, member)
   if (isCaseMessage(payload)) return receiveCase(parts, payload, member)
   if (isKeyMessage(payload)) return receiveKeys(parts, payload, member)
   for (const service of parts.services) if (service.receive(parts, payload, member)) return
   if (payload[0] === OWN_TAG && receiveOwn(parts, payload, member)) return
   takeRaw(parts, { message: payload, payload }, { from, member })
+}
+
+function takeCrashMessage(parts: Parts, payload: Uint8Array, from: Member | undefined): void {
+  const message = decodeWitnessMessage(payload)
+  if (typeof message === 'string') drop(parts, message)
+  else if (message.kind === 'list') takeCrashList(parts, message.crashes)
+  else receiveWitness(parts, message, from)
 }
 
 // ---- raw messages -----------------------------------------------------------------------

@@ -1,8 +1,9 @@
 // S8: no member is declared dead before the shortest suspicion is over (two probe intervals if
 // another member reports the death), or because of a push/pull alone. The checker counts only rows
 // it has seen, so its bound may be a little short, never too long. A crash needs no suspicion time, but
-// a refused connection and an unanswered ping of the observer itself. A suspicion does not grow with the
-// cluster if the observer has itself pinged the member for that long.
+// a refused connection and an unanswered ping of the observer itself. Among more than 32 members, two probe
+// intervals without a refutation may replace that ping. A suspicion does not grow with the cluster
+// if the observer has itself pinged the member for that long.
 
 import type { Config, Evidence, Millis } from '../../core/index.ts'
 import type { Observation, Transition } from '../observation.ts'
@@ -35,7 +36,7 @@ export class SuspectBeforeDead implements Checker {
     if (observation.kind !== 'notice' || observation.notice.kind !== 'member') return undefined
     const { change, member, evidence } = observation.notice
     if (change === 'failed' && member.hasCrashed === true)
-      return judgeCrash(member.name, evidence, notes)
+      return judgeCrash(member.name, evidence, notes, observation.ownMs)
     if (change !== 'failed' || lastVerdict(evidence) !== 'dead') return undefined
     const suspicion = notes.suspectByName.get(member.name)
     if (suspicion === undefined) return `${member.name} failed without a suspicion`
@@ -60,12 +61,15 @@ export class SuspectBeforeDead implements Checker {
   }
 }
 
-function judgeCrash(name: string, all: readonly Evidence[], { config }: Notes): string | undefined {
+function judgeCrash(name: string, all: readonly Evidence[], notes: Notes, ownMs: Millis) {
+  const { config, suspectByName } = notes
   const evidence = all.filter(({ atMs }) => atMs === all.at(-1)?.atMs)
   const minMs = (lastVerdict(evidence) === 'dead' ? 0.15 : 0.05) * (config?.probeIntervalMs ?? 0)
   const isSilent = evidence.some((one) => one.kind === 'no-ack' && one.timeoutMs >= minMs - 1)
   const isRefused = evidence.some((one) => one.kind === 'stream' && one.outcome === 'refused')
-  if (isSilent && isRefused) return undefined
+  const heldMs = ownMs - (suspectByName.get(name)?.sinceMs ?? ownMs)
+  const isUnrefuted = notes.rows.size > 32 && heldMs >= 2 * (config?.probeIntervalMs ?? 0) - 1
+  if (isRefused && (isSilent || isUnrefuted)) return undefined
   return `${name} counts as crashed without a refusal and ${minMs} ms of silence`
 }
 

@@ -38,7 +38,7 @@ export function spreadsWithoutGossip(parts: Parts, member: Member, origin: JoinO
   if (!mayUseTree(parts)) return false
   const isFlood = joinFlood.count(now, coming)
   if (members.size + coming <= GOSSIP_ROWS_MAX) return false
-  if (joinFlood.needsGossip(members)) {
+  if (members.plainCount > 0) {
     const text = 'many members join; their joins travel in batches only if all run hearsay'
     if (isFlood && quiet !== true && members.size > CROWD_ROWS)
       log(parts, 'info', 'join-flood', text)

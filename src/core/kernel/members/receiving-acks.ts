@@ -29,7 +29,7 @@ export function receiveAck(parts: Parts, ack: Ack, from: Address): void {
   }
   if (found?.kind === 'crash') {
     found.isAnswered = true
-    return
+    return parts.crashFlood.noteAlive(found.member, parts.now)
   }
   const waiting = parts.pendingPings.take(ack.seqNo)
   switch (waiting?.kind) {

@@ -106,12 +106,12 @@ function applyAlive(parts: Parts, verdict: Revived, origin: Origin): void {
   // The holder of a free name has returned, so the next claim needs a new check.
   const check = before === 'dead' || before === 'left' ? checkOf(parts, member) : undefined
   if (check?.isVacant === true) forgetCheck(parts, check.seqNo)
-  parts.joinFlood.noteProgram(member)
   const isTaken = before === 'unknown' && spreadsWithoutGossip(parts, member, origin)
   if (!isTaken && origin.quiet !== true) spreadAlive(parts, verdict)
   if (before !== 'unknown') parts.timers.clear(`suspicion:${member.name}`)
   trace(parts, member, before, origin.how)
   if (before === 'suspect') {
+    parts.crashFlood.noteAlive(member, parts.now)
     parts.members.detours.answered(member.name)
     addEvidence(parts, member, { kind: 'refuted', incarnation: member.incarnation })
   }

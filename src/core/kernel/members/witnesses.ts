@@ -7,11 +7,7 @@
 
 import { EMPTY } from '../../base/bytes.ts'
 import { encodeMessage } from '../../wire/messages.ts'
-import {
-  decodeWitnessMessage,
-  encodeWitnessMessage,
-  type WitnessMessage,
-} from '../../wire/witness-messages.ts'
+import { encodeWitnessMessage, type WitnessMessage } from '../../wire/witness-messages.ts'
 import { openPing } from '../port/dialling.ts'
 import { drop, type Parts } from '../port/parts.ts'
 import { sendBytes } from '../port/questions.ts'
@@ -49,10 +45,8 @@ export function askWitnesses(parts: Parts, check: CrashCheck): void {
 }
 
 /** Handles a request to this node as a witness, or the answer of a witness. */
-export function receiveWitness(parts: Parts, payload: Uint8Array, from: Member | undefined): void {
+export function receiveWitness(parts: Parts, message: WitnessMessage, from: Member | undefined) {
   if (from === undefined || from.isGone) return drop(parts, 'stranger')
-  const message = decodeWitnessMessage(payload)
-  if (typeof message === 'string') return drop(parts, message)
   if (message.kind === 'request') return answerAsWitness(parts, message, from)
   const check = parts.pendingPings.find(message.seqNo)
   if (check?.kind === 'crash' && check.member.name === message.node) check.addRefused(from)

@@ -30,6 +30,7 @@ import type { OwnNameConflict } from '../swim/own-name-conflict.ts'
 import type { PendingPings } from '../swim/pending-pings.ts'
 import type { ProbeRound, Sweep } from '../swim/probe.ts'
 import type { Rules } from '../swim/rules.ts'
+import type { CrashFlood } from '../tables/crash-flood.ts'
 import type { Departed } from '../tables/departed.ts'
 import type { EvidenceLog } from '../tables/evidence-log.ts'
 import type { JoinFlood } from '../tables/join-flood.ts'
@@ -65,7 +66,7 @@ export type Timer =
   /** A member has not answered the question for its checksum. */
   | { readonly kind: 'compare'; readonly name: string }
   | { readonly kind: 'early-push-pull' }
-  | { readonly kind: 'join-batch' }
+  | { readonly kind: 'join-batch' | 'crash-list' }
   | { readonly kind: 'heal' }
   | { readonly kind: 'seeds' }
   /** The next addresses may be dialled, even if earlier ones have not answered. */
@@ -100,6 +101,7 @@ export interface Port {
   readonly exchanges: Exchanges
   readonly seeds: Seeds
   readonly joinFlood: JoinFlood
+  readonly crashFlood: CrashFlood
   readonly questions: Questions
   /** Reasons why other members do not accept us or our events; changed by readiness-blockers.ts alone. */
   readonly obstacles: Map<Obstacle['kind'], Obstacle>

@@ -4,6 +4,14 @@
 // Invariant: each accuser counts once. Gossip brings many copies of one accusation, which would
 // otherwise take away the member's time to refute.
 
+/** A dead message after a crash check: the port of `node` has refused both `from` and `witness`. */
+export interface CrashReport {
+  readonly incarnation: number
+  readonly node: string
+  readonly from: string
+  readonly witness: string
+}
+
 export interface SuspicionOptions {
   /** The first accuser. Repeating its accusation confirms nothing. */
   readonly from: string
@@ -21,6 +29,8 @@ export class Suspicion {
   readonly isShortened: boolean
   /** The accused is a leaf, and this node knew no living member that accepts connections. */
   beganCutOff = false
+  /** Other members have proved a crash, so the accused counts as crashed unless it refutes. */
+  report: CrashReport | undefined = undefined
   #startMs: number
   #minMs: number
   #maxMs: number
@@ -114,6 +124,10 @@ export function suspicionAmong(
  */
 const REFUTE_INTERVALS = 2
 
+export function refutationMs({ probeIntervalMs }: SuspicionRules): number {
+  return REFUTE_INTERVALS * probeIntervalMs
+}
+
 interface Accused {
   readonly status: string
   readonly sinceMs: number
@@ -129,11 +143,11 @@ export function shortenedSuspicion(
   { status, sinceMs, suspicion }: Accused,
   from: string,
   nowMs: number,
-  { probeIntervalMs }: SuspicionRules,
+  rules: SuspicionRules,
 ): Suspicion | undefined {
   if (suspicion?.isShortened === true) return suspicion
   const startMs = status === 'alive' ? nowMs : sinceMs
-  const lastsMs = REFUTE_INTERVALS * probeIntervalMs
+  const lastsMs = refutationMs(rules)
   if (nowMs >= startMs + lastsMs) return undefined
   return new Suspicion({
     from,
