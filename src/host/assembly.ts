@@ -23,7 +23,7 @@ import { guardedClock } from './guarded-clock.ts'
 import { FirstContact } from './members/first-contact.ts'
 import { Founding } from './members/founding.ts'
 import { MemberLog } from './members/member-log.ts'
-import { aliveCount, Reader } from './members/member-reads.ts'
+import { Reader } from './members/member-reads.ts'
 import { Readiness } from './members/readiness.ts'
 import { Joining } from './members/seed-joiner.ts'
 import { checkSeed, isAnonymous } from './members/seed-report.ts'
@@ -89,7 +89,7 @@ function addBase(given: NodeParts) {
 
 function addJoining(parts: ReturnType<typeof addBase>) {
   const { clock, config, limits, machine, seeds, selfName } = parts
-  const alive = () => aliveCount(machine)
+  const alive = () => machine.aliveCount
   const search = new SeedSearch(parts)
   const joining = new Joining({
     ...parts,
@@ -217,7 +217,7 @@ function stateOf(
 ): StateOfNode {
   const { aloneAfterMs, clock, commands, driver, faults, joining, logger, machine } = parts
   const { gate, limits, messenger, reader, readiness, selfName } = parts
-  const peerNames = () => reader.peerNames()
+  const peerNames = () => machine.peerNames()
   return new StateOfNode({
     ...new StateCommands({ ...parts, storage, peerNames }),
     mayVouch: () => storage.isComplete,

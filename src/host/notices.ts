@@ -79,9 +79,9 @@ function afterWrites(
 }
 
 /** The application can listen only once `createNode` has resolved, so it then gets the joins that it has missed. */
-export async function repeatJoins({ clock, hub, reader, readiness, selfName }: Assembly) {
+export async function repeatJoins({ clock, hub, machine, reader, readiness, selfName }: Assembly) {
   await readiness.wait({}, 'ready')
-  const earlier = new Set(reader.members({}).map(({ name }) => name))
+  const earlier = new Set(machine.memberViews().map(({ name }) => name))
   await nextIteration(clock)
   if (!hub.wants('member-join')) return
   for (const member of reader.members({})) {
@@ -92,13 +92,12 @@ export async function repeatJoins({ clock, hub, reader, readiness, selfName }: A
 }
 
 function emitMemberEvents({ hub, reader }: Assembly, notice: MemberChange): void {
-  const atMs = reader.unixMs()
   const why = () => reader.explain(notice.member, notice.evidence)
   if (hub.wants(`member-${notice.change}`)) {
-    hub.emit(memberEvent(notice, reader.snapshot(notice.member), atMs, why))
+    hub.emit(memberEvent(notice, reader.snapshot(notice.member), reader.unixMs(), why))
   }
   if (notice.change !== 'update' || notice.evidence.length === 0) return
   if (!hub.wants('member-refuted')) return
   const member = reader.snapshot(notice.member)
-  hub.emit({ kind: 'member-refuted', atMs, member, why: why() })
+  hub.emit({ kind: 'member-refuted', atMs: reader.unixMs(), member, why: why() })
 }

@@ -19,6 +19,8 @@ const WRITE_BYTES_MAX = 32 * 1024 * 1024
 const LINK_WRITE_BYTES_MAX = 64 * 1024 * 1024
 /** How long a closed stream may take until it is flushed and the peer has ended it. */
 const LINGER_MS = 5_000
+/** All members of a cluster may join one seed at once. Beyond this queue, they wait for TCP's ever rarer retries. */
+const BACKLOG = 4096
 
 export interface TcpOptions {
   readonly dialTimeoutMs: number
@@ -33,7 +35,8 @@ export function bindTcp(host: string, port: number): Promise<net.Server> {
   const server = nodeNet().createServer({ noDelay: true, pauseOnConnect: true })
   return new Promise((resolve, reject) => {
     server.once('error', reject)
-    server.listen({ host, port, exclusive: true, ipv6Only: host.includes(':') }, () => {
+    const ipv6Only = host.includes(':')
+    server.listen({ host, port, backlog: BACKLOG, exclusive: true, ipv6Only }, () => {
       server.off('error', reject)
       resolve(server)
     })

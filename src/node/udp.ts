@@ -4,6 +4,7 @@
 
 import type dgram from 'node:dgram'
 import { setImmediate } from 'node:timers'
+import { BoundedMap } from '../core/base/bounded-map.ts'
 import { Address, isMappedIpv4 } from '../core/index.ts'
 import type { TransportListener } from '../host/index.ts'
 import { parseIp } from './address-text.ts'
@@ -80,9 +81,7 @@ export class Udp {
   readonly #ipv4: Outlet | undefined
   readonly #ipv6: Outlet | undefined
   readonly #now: () => number
-  readonly #known = new Map<string, Map<number, Address>>()
   readonly #onIteration: () => void
-  #knownCount = 0
   #listener: TransportListener | undefined
   #closed = false
   #handedInIteration = 0
@@ -159,7 +158,7 @@ export class Udp {
 
   #sendFailed(error: Error): void {
     const { address, port, code } = describe(error)
-    const to = address === undefined ? undefined : this.#addressOf(address, port)
+    const to = address === undefined ? undefined : addressOf(address, port)
     this.#cannotSend(to, code)
   }
 
@@ -170,7 +169,7 @@ export class Udp {
 
   #arrived(message: Uint8Array, from: dgram.RemoteInfo, buffer: SendBuffer | undefined): void {
     this.#received++
-    const address = this.#addressOf(from.address, from.port)
+    const address = addressOf(from.address, from.port)
     if (address === undefined || this.#closed) return
     buffer?.heard(address.isIpv4 ? from.address : address.host)
     // Pass on a plain Uint8Array: `slice` of a Buffer shares memory instead of copying it.
@@ -178,30 +177,6 @@ export class Udp {
     const packet = { kind: 'packet', from: address, bytes } as const
     if (this.#mayHandOver()) this.#listener?.(packet)
     else this.#keep(packet)
-  }
-
-  /** Parses the address of each sender only once; both maps have a size limit. */
-  #addressOf(host: string, port: number): Address | undefined {
-    const byPort = this.#known.get(host)
-    const known = byPort?.get(port)
-    if (known !== undefined) return known
-    const [neighbour] = byPort?.values() ?? []
-    const ip = neighbour?.ip ?? parseIp(host)
-    if (ip === undefined) return undefined
-    const address = new Address(isMappedIpv4(ip) ? ip.slice(12) : ip, port)
-    this.#remember(host, address)
-    return address
-  }
-
-  #remember(host: string, address: Address): void {
-    if (this.#knownCount >= KNOWN_MAX) {
-      this.#known.clear()
-      this.#knownCount = 0
-    }
-    this.#knownCount++
-    const byPort = this.#known.get(host)
-    if (byPort === undefined) this.#known.set(host, new Map([[address.port, address]]))
-    else byPort.set(address.port, address)
   }
 
   #mayHandOver(): boolean {
@@ -278,4 +253,16 @@ function describe(error: Error): { address: string | undefined; port: number; co
   const port = 'port' in error && typeof error.port === 'number' ? error.port : 0
   const code = 'code' in error && typeof error.code === 'string' ? error.code : error.message
   return { address: at, port, code }
+}
+
+const knownSenders = new BoundedMap<string, Address>(KNOWN_MAX)
+
+/** Parses the address of each sender only once. */
+function addressOf(host: string, port: number): Address | undefined {
+  const known = knownSenders.get(host)
+  if (known !== undefined) return known.port === port ? known : new Address(known.ip, port)
+  const ip = parseIp(host)
+  const address = ip && new Address(isMappedIpv4(ip) ? ip.slice(12) : ip, port)
+  if (address !== undefined) knownSenders.setNewest(host, address)
+  return address
 }

@@ -51,6 +51,11 @@ export function partnerNames(parts: StateFacts): string[] {
   return [...parts.members.rows].filter(partnerTest(parts)).map(({ name }) => name)
 }
 
+export function partnerCount({ members }: StateFacts): number {
+  const { livingCount, plainCount, self } = members
+  return livingCount - plainCount - Number(self.hearsay && !self.isGone)
+}
+
 /** How long a failed member counts. */
 export function keepMs({ config }: StateFacts): Millis {
   return config.stateEvictAfterMs || Number.POSITIVE_INFINITY

@@ -25,15 +25,17 @@ interface KernelFacts extends Pick<StateParts, 'config' | 'now' | 'started' | 'w
     | 'find'
     | 'fromSelf'
     | 'ownLeaves'
+    | 'livingCount'
+    | 'plainCount'
     | 'neighbours'
     | 'pick'
     | 'rows'
     | 'self'
     | 'size'
   >
-  readonly awareness: Some<'awareness', 'graceMs'>
+  readonly awareness: Some<'awareness', 'graceMs' | 'usualLagMs'>
   readonly departed: Some<'departed', 'find' | 'views'>
-  readonly joinFlood: Some<'joinFlood', 'isSpreading' | 'treeUntilMs'>
+  readonly joinFlood: Some<'joinFlood', 'isSpreading' | 'isUnderWay' | 'treeUntilMs'>
   readonly membership: Some<'membership', 'leaving'>
   readonly seeds: Some<'seeds', 'areConfigured' | 'targets' | 'wereSought'>
   readonly outbox: Some<'outbox', 'limit' | 'messageBytesMax'>

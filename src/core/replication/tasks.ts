@@ -3,6 +3,7 @@
 import type { Millis } from '../contract/io.ts'
 import { setTimer } from '../kernel/port/parts.ts'
 import type { Member } from '../kernel/swim/member.ts'
+import { isCrowded } from '../kernel/tables/join-flood.ts'
 import type { OwnFeed } from '../state/own-feed.ts'
 import { neighbours } from './partners.ts'
 import type { StateTask } from './replication-state.ts'
@@ -10,6 +11,8 @@ import type { LocalParts, StateFacts } from './state-parts.ts'
 
 /** How often this node looks for tombstones that it can forget. */
 export const FORGET_EVERY_MS = 5000
+/** Each look reads the whole table of members. */
+const FORGET_MS_PER_MEMBER = 25
 /** A newcomer needs a moment to learn of this node as well. */
 const NEWCOMER_MS = 20
 /** A member that has refused a pull has the budget for three more chunks by then. */
@@ -21,8 +24,9 @@ const COPIES_MAX = 10
 const ALARM_LATE_MS = 20
 
 /** The pause between two looks for tombstones while nothing changes. Agreements advance only with comparisons. */
-export function forgetPauseMs({ config }: StateFacts): Millis {
-  return Math.min(6 * FORGET_EVERY_MS, Math.max(FORGET_EVERY_MS, config.stateSyncIntervalMs / 4))
+export function forgetPauseMs({ config, members }: StateFacts): Millis {
+  const wantedMs = Math.max(config.stateSyncIntervalMs / 4, members.size * FORGET_MS_PER_MEMBER)
+  return Math.min(6 * FORGET_EVERY_MS, Math.max(FORGET_EVERY_MS, wantedMs))
 }
 
 /** Sets a task, unless it is due sooner already. Infinity sets none. */
@@ -91,12 +95,13 @@ export function expectSync(parts: LocalParts<'held'>): void {
 export function expectSyncWith(parts: LocalParts<'held' | 'sync'>, member: Member): void {
   const { store, newcomers } = parts.state
   // That task reads the whole table, so the joins of a flood share it.
-  const waitMs = parts.joinFlood.isSpreading(parts.now) ? FORGET_EVERY_MS : 0
+  const waitMs = parts.joinFlood.isSpreading(parts.now) ? forgetPauseMs(parts) : 0
   if (store.size > 0) expectTask(parts, 'forget', parts.now + waitMs)
   // Its state may have arrived, and been refused, before the member was known.
   store.welcome(member.name)
   if (store.size === 0 || parts.config.stateSyncIntervalMs === 0) return
-  if (!neighbours(parts).includes(member)) return
+  // In a flood, each batch brings other neighbours. They catch up by themselves.
+  if (isCrowded(parts) || !neighbours(parts).includes(member)) return
   newcomers.add(member.name)
   expectTask(parts, 'sync', parts.now + NEWCOMER_MS * (1 + parts.random.fraction()))
 }

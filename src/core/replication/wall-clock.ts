@@ -22,7 +22,7 @@ import { compareWith } from './anti-entropy.ts'
 import { openShared } from './generations.ts'
 import { withoutEndedLease } from './leases.ts'
 import { writeEntry } from './own-writes.ts'
-import { findPartner, isSharing, partnerNames } from './partners.ts'
+import { findPartner, isSharing, partnerCount } from './partners.ts'
 import { reportRows } from './reactions.ts'
 import type { Group } from './replication-state.ts'
 import {
@@ -62,20 +62,20 @@ export function notePeerClock(
   // Otherwise many short runs on one machine with a wrong clock would outvote all living members.
   const { living, missing } = state.counted
   const isMember = (one: string) => living.has(one) || missing.includes(one)
-  state.peerClocks.forgetFormer(isMember, partnerNames(parts).length)
+  state.peerClocks.forgetFormer(isMember, partnerCount(parts))
   correctExpiryClock(parts, expiryClockMs(parts), 'answer')
   return correct(parts)
 }
 
 /** Whether enough other members have sent their time. */
 export function isClockChecked(parts: StateFacts<'skew'>): boolean {
-  return parts.state.peerClocks.isEnough(partnerNames(parts).length)
+  return parts.state.peerClocks.isEnough(partnerCount(parts))
 }
 
 function correct(parts: LocalParts<Uses>): boolean {
   const { state } = parts
   const presentMs = parts.wallOffsetMs - state.machineOffsetMs
-  const byMs = state.peerClocks.correctionMs(partnerNames(parts).length, presentMs)
+  const byMs = state.peerClocks.correctionMs(partnerCount(parts), presentMs)
   const offsetMs = state.machineOffsetMs + byMs
   const hasMoved = Math.abs(offsetMs - parts.wallOffsetMs) >= MOVED_MS
   if (hasMoved || byMs === 0) parts.wallOffsetMs = offsetMs
@@ -131,7 +131,7 @@ function stampedIn(feed: Feed) {
 /** Follows a change of this machine's clock, or the answer of a member. `beforeMs` is the time until now. */
 function correctExpiryClock(parts: LocalParts<Uses>, beforeMs: Millis, cause: 'wall' | 'answer') {
   const { state, now } = parts
-  const others = partnerNames(parts).length
+  const others = partnerCount(parts)
   const agreedMs = state.peerClocks.agreedAheadMs(others) ?? state.expiryAheadMs
   const byMs = agreedMs - state.expiryAheadMs
   if (state.peerClocks.isEnough(others)) state.clockCheckedMs ??= now

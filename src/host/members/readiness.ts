@@ -21,7 +21,7 @@ export interface ReadinessParts {
   readonly seedsText: () => string
   /** Members alive now, including ourselves. */
   readonly alive: () => number
-  /** The same with suspects. It costs much less, because it copies no rows. */
+  /** The same with suspects. */
   readonly living: () => number
 }
 
@@ -170,17 +170,11 @@ export class Readiness implements Part {
   #settle(): void {
     this.#checkPending = false
     if (this.#waiters.size === 0 || this.obstacleText !== undefined) return
-    const living = this.#parts.living()
-    const due = [...this.#waiters].filter(
-      ({ needs: { atLeast = 0, isJoinEnough } }) =>
-        atLeast <= living && (isJoinEnough || this.hasValues),
-    )
-    if (due.length === 0) return
     const size = this.#parts.alive()
-    for (const { needs, settle } of due) {
-      const { atLeast } = needs
+    for (const { needs, settle } of [...this.#waiters]) {
+      const { atLeast, isJoinEnough } = needs
       const enough = atLeast === undefined ? this.#hasJoined : size >= atLeast
-      if (enough) settle.resolve({ size, alone: size === 1 })
+      if (enough && (isJoinEnough || this.hasValues)) settle.resolve({ size, alone: size === 1 })
     }
   }
 }

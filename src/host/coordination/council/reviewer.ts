@@ -180,7 +180,7 @@ export class Reviewer {
     const pauseMs = isAtOnce ? 0 : backOffMs(envoy.failures, PAUSE_MS_MIN, PAUSE_MS_MAX)
     const stuckMs = this.#promisedMs + STUCK_ANSWERS * envoy.answerMs
     return Math.max(
-      this.#reviewedMs + pauseMs * (1 + (this.#rank % 8) / 4),
+      this.#reviewedMs + (pauseMs && pauseMs * (1 + (this.#rank % 8) / 4)),
       this.#isAwaiting ? stuckMs : 0,
     )
   }

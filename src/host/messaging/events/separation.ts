@@ -23,8 +23,8 @@ import { Deadline } from '../../base/deadline.ts'
 import type { MemberChange, Part } from '../../base/part.ts'
 
 const CUT_OFF_MS = 30_000
-/** While members fail, the table is read at most at this interval. */
-const LOOK_MS = 5000
+/** While members fail, the table is read at most at this interval, which grows with its size. */
+const lookMs = (size: number) => Math.min(CUT_OFF_MS / 2, Math.max(5000, 15 * size))
 /** By then all members know a newcomer. Repairs bring the events of this time. */
 const MARK_AFTER_MS = 10_000
 /** The table of the seed arrives within this time. */
@@ -37,7 +37,7 @@ export interface SeparationParts {
   readonly clock: Clock
   readonly commands: Commands
   readonly config: Pick<Config, 'fastCrashDetection' | 'tcpOnly'>
-  readonly machine: Pick<Reads, 'clusterSize' | 'memberViews'>
+  readonly machine: Pick<Reads, 'clusterSize' | 'memberViews' | 'size'>
   /** Infinity before the join. */
   readonly joinedMs: () => Millis
   readonly onGap: () => void
@@ -65,11 +65,11 @@ export class Separation implements Part {
   }
 
   memberChanged({ change, member, rejoin }: MemberChange): void {
-    const { clock, joinedMs, onGap } = this.#parts
+    const { clock, joinedMs, machine, onGap } = this.#parts
     const nowMs = clock.now()
     this.#hasExitedByName.delete(member.name)
     const isGone = change === 'failed' || change === 'leave'
-    if (isGone || change === 'suspect') this.#cutCheck.by(nowMs + LOOK_MS)
+    if (isGone || change === 'suspect') this.#cutCheck.by(nowMs + lookMs(machine.size))
     // The member that should have set the mark may go before it has done so.
     if (isGone && this.#hasHistory) this.#markCheck.by(nowMs + MARK_AFTER_MS)
     if (!hasMark(member)) return
@@ -144,7 +144,9 @@ const hasMark = ({ marks }: MemberView) => marks?.includes(MARK.history) === tru
 
 /** The suspects, and the failed members that may still run and that no new one has replaced; the latest first. */
 function silentAmong(others: readonly MemberView[], clusterSize: number): readonly MemberView[] {
-  const latestFirst = others.toSorted((one, other) => other.sinceMs - one.sinceMs)
+  const latestFirst = others
+    .filter(({ status }) => status !== 'alive')
+    .sort((one, other) => other.sinceMs - one.sinceMs)
   let missing = clusterSize - 1 - others.filter(isLiving).length
   return latestFirst.filter(({ status, hasCrashed }) =>
     status === 'dead' ? missing-- > 0 && !hasCrashed : status === 'suspect',
