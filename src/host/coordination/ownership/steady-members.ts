@@ -2,7 +2,7 @@
 // fails and returns at once moves no keys. A leave or a confirmed crash does not wait.
 //
 // A change is pending for `holdMs`, and is then applied, unless the member has changed back.
-// Invariant: it applies the member's row of that moment, so further changes neither prolong the wait
+// It applies the member's row of that moment, so further changes neither prolong the wait
 // nor get lost. A node that has just joined adds members at once, or it would own all keys meanwhile.
 
 import { isLiving, type MemberView, type Millis } from '../../../core/index.ts'

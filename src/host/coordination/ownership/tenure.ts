@@ -3,6 +3,7 @@
 
 import type { Millis } from '../../../core/index.ts'
 import type { KeyOwnership } from '../../api/ownership-api.ts'
+import { invariant } from '../../base/invariant.ts'
 import { checkedSignal, type Lease } from '../leases/caller/lease.ts'
 import { FailedRuns } from './failed-runs.ts'
 import type { HandlerSet } from './handler-sets.ts'
@@ -78,6 +79,7 @@ export class Tenure {
   }
 
   release(): void {
+    invariant(this.runs === 0, 'the leases of a shard are released after its last handler')
     for (const lease of this.leases) lease.release()
   }
 
