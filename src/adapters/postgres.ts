@@ -44,7 +44,7 @@ export function postgresStore(pool: PostgresPool): StateStore {
   const call = <T>(signal: AbortSignal | undefined, work: (query: Query) => Promise<T>) =>
     connection.use(signal, (query) => withTable(query, () => work(query))).catch(explainLogin)
   return {
-    read: (label, except, signal) => call(signal, (query) => read(query, label, except)),
+    read: (label, known, signal) => call(signal, (query) => read(query, label, known)),
     begin: (label, log, merged, signal) =>
       call(signal, (query) => begin(query, label, log, merged)),
     append: (label, part, signal) => call(signal, (query) => append(query, label, part)),

@@ -2,7 +2,7 @@
 
 import type { Node } from '../host/api/node-api.ts'
 import { ofProcess } from '../host/base/copies.ts'
-import { isLeaving } from '../host/base/is-leaving.ts'
+import { isLeaving, isOutvoted } from '../host/base/is-leaving.ts'
 import { checkNode } from '../host/base/texts.ts'
 import { lazyModule } from './http/lazy-module.ts'
 import { measureLoopLag } from './http/loop-lag.ts'
@@ -24,7 +24,7 @@ export type HealthHandler = (request: unknown, response: HealthResponse) => Prom
 export interface NodeHealth {
   /** False once the node has stopped: it does not start again by itself. */
   readonly live: boolean
-  /** True from the moment the node has joined until it begins to leave. */
+  /** True from the moment the node has joined until it begins to leave, except while it knows that the others go on without it. */
   readonly ready: boolean
   /** `ok`, or why the node is not ready. */
   readonly reason: string
@@ -39,7 +39,7 @@ export function liveness(node: Node): HealthHandler {
   }
 }
 
-/** Answers 200 while the node is part of the cluster, else 503: route no requests to it then. */
+/** Answers 200 while the node is part of the cluster, and the others do not go on without it, else 503: route no requests to it then. */
 export function readiness(node: Node): HealthHandler {
   watch(node)
   return async (_, response) => {
@@ -72,7 +72,8 @@ export async function healthOf(node: Node): Promise<NodeHealth> {
   if (isClosed) return { live: false, ready: false, reason: 'the node has stopped' }
   if (isLeaving(node) || node.self().status === 'left')
     return { live: true, ready: false, reason: 'leaving' }
-  return { live: true, ready: hasJoined, reason: hasJoined ? 'ok' : notReadyText(node) }
+  const ready = hasJoined && !isOutvoted(node)
+  return { live: true, ready, reason: ready ? 'ok' : notReadyText(node) }
 }
 
 /** The text of the Prometheus page; its media type is `text/plain; version=0.0.4`. */

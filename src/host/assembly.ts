@@ -18,6 +18,7 @@ import { Emitter } from './base/emitter.ts'
 import type { Part } from './base/part.ts'
 import { Coordination } from './coordination/coordination.ts'
 import { problemOf } from './coordination/council/state.ts'
+import { followCouncil } from './cut-off.ts'
 import { Driver } from './driver.ts'
 import { guardedClock } from './guarded-clock.ts'
 import { FirstContact } from './members/first-contact.ts'
@@ -203,6 +204,7 @@ function addSharing(parts: ReturnType<typeof addMessaging>) {
   })
   links.lost.on((name) => coordination.connectionLost(name))
   messenger.sessionLost.on((name) => coordination.sessionLost(name))
+  followCouncil({ ...parts, council: coordination.council, storage })
   const state = stateOf(parts, coordination, storage)
   const presence = presenceOf({ ...parts, state })
   const storedTags = new StoredTags({ clock: parts.clock, rows, request, onRequest })

@@ -26,7 +26,7 @@ import { catchRejection, REPORT_ERROR } from './base/async/listeners.ts'
 import { type Settle, wait } from './base/async/waiting.ts'
 import { CallTable } from './base/call-table.ts'
 import { HANDLE, ITSELF, itselfOf, VALUES, type Values } from './base/copies.ts'
-import { IS_LEAVING } from './base/is-leaving.ts'
+import { IS_LEAVING, IS_OUTVOTED } from './base/is-leaving.ts'
 import { trimList } from './base/lists.ts'
 import { namedError } from './base/named-error.ts'
 import { checkNames, checkOptions } from './base/option-names.ts'
@@ -294,7 +294,7 @@ class Hearsay implements Node {
   readonly #ready: Node['ready'] = async (options = {}) => {
     checkOptions('node.ready', options)
     checkAtLeast(options.atLeast)
-    return await this.#parts.readiness.wait(options, 'ready')
+    return await this.#parts.readiness.wait({ ...options, isPrompt: true }, 'ready')
   }
 
   // ---- ending -------------------------------------------------------------------------
@@ -327,6 +327,10 @@ class Hearsay implements Node {
 
   get [IS_LEAVING](): boolean {
     return (itselfOf(this) ?? this).#runtime.isLeaving
+  }
+
+  get [IS_OUTVOTED](): boolean {
+    return (itselfOf(this) ?? this).#parts.storage.isOutvoted === true
   }
 
   readonly close = (): Promise<void> => this.#runtime.close()

@@ -66,9 +66,9 @@ export function virtualStore(): VirtualStore {
         postsByLabel = new Map(posts)
       }
     },
-    read: async (label, except) =>
+    read: async (label, known) =>
       [...logsOf(label)]
-        .filter(([id]) => id !== except)
+        .filter(([id, parts]) => !known.some((end) => end.id === id && parts.length <= end.parts))
         .map(([id, parts]) => ({
           ...{ id, parts: parts.length, keys: parts[0]?.keys },
           bytes: concatAll(parts.map(({ bytes }) => bytes)),

@@ -248,9 +248,11 @@ describe('the table of 0.11.0', () => {
       `${CREATE_FORMER}; INSERT INTO hearsay_state VALUES ('shop', 'a', 1, 1, 'x'), ('blog', 'b', 1, 1, 'y')`,
     )
     const textsOf = async (label: string, own: string) =>
-      (await store.read(label, own)).map((log) => Buffer.from(log.bytes).toString())
+      (await store.read(label, [{ id: own, parts: 1 }])).map((log) =>
+        Buffer.from(log.bytes).toString(),
+      )
     const move = async (label: string, id: string, meanwhile = '') => {
-      const merged = await store.read(label, '')
+      const merged = await store.read(label, [])
       await sql(meanwhile)
       await store.begin(label, { id, parts: 1, bytes }, merged)
     }
@@ -272,8 +274,10 @@ describe('the table of 0.11.0', () => {
     const store = newStore()
     await sql(`${CREATE_FORMER}; INSERT INTO hearsay_state VALUES ('shop', 'a', 1, 1, 'x')`)
     await sql(`BEGIN; INSERT INTO hearsay_state VALUES ('shop', 'b', 1, 1, 'y')`)
-    await store.begin('shop', { id: 'own', parts: 1, bytes }, await store.read('shop', ''))
+    await store.begin('shop', { id: 'own', parts: 1, bytes }, await store.read('shop', []))
     await sql('COMMIT')
-    expect(await store.read('shop', 'own')).toMatchObject([{ bytes: Buffer.from('y') }])
+    expect(await store.read('shop', [{ id: 'own', parts: 1 }])).toMatchObject([
+      { bytes: Buffer.from('y') },
+    ])
   })
 })

@@ -171,11 +171,18 @@ test('a log that has grown is not deleted, one that is deleted takes no part, an
   const store = postgresStore(pool)
   const [label, bytes] = ["o'; DROP TABLE hearsay_store.state; --", Uint8Array.of(0, 255)]
   const logsOf = async (name: string) =>
-    (await store.read(name, '')).map(({ id, parts }) => `${id} ${parts}`)
+    (await store.read(name, [])).map(({ id, parts }) => `${id} ${parts}`)
   for (const name of [label, 'other']) await store.begin(name, { id: 'a', parts: 1, bytes }, [])
   await store.append(label, { id: 'a', parts: 2, bytes })
   await store.begin(label, { id: 'b', parts: 1, bytes }, [{ id: 'a', parts: 1 }])
-  expect([...((await store.read(label, 'b'))[0]?.bytes ?? [])]).toEqual([0, 255, 0, 255])
+  expect([...((await store.read(label, [{ id: 'b', parts: 1 }]))[0]?.bytes ?? [])]).toEqual([
+    0, 255, 0, 255,
+  ])
+  const known = [
+    { id: 'a', parts: 1 },
+    { id: 'b', parts: 1 },
+  ]
+  expect(await store.read(label, known)).toMatchObject([{ id: 'a', parts: 2 }])
   await store.begin(label, { id: 'c', parts: 1, bytes }, [{ id: 'a', parts: 2 }])
   expect(await store.append(label, { id: 'a', parts: 3, bytes })).toBe(false)
   expect([await logsOf(label), await logsOf('other')]).toEqual([['b 1', 'c 1'], ['a 1']])
@@ -189,7 +196,7 @@ test('a log that has lost a part takes no later one, and keeps the digests of it
   expect(await store.append('lost', { id: 'a', parts: 3, bytes })).toBe(false)
   const answers = [1, 2].map((parts) => store.has('lost', { id: 'a', parts }))
   expect(await Promise.all(answers)).toEqual([true, false])
-  expect(await store.read('lost', '')).toMatchObject([{ id: 'a', parts: 1, keys }])
+  expect(await store.read('lost', [])).toMatchObject([{ id: 'a', parts: 1, keys }])
   await store.release?.()
 })
 
@@ -199,7 +206,7 @@ test('a post is no log, and goes after ten minutes', async () => {
   const [old, fresh] = [1, 2].map((id) => ({ id, text: `é\0${id}` })) as [Post, Post]
   await store.post('posts', old)
   expect([await store.posts('posts'), await store.posts('other')]).toEqual([[old], []])
-  expect(await store.read('posts', 'own')).toEqual([])
+  expect(await store.read('posts', [{ id: 'own', parts: 1 }])).toEqual([])
   await server.query("UPDATE hearsay_store.state SET parts = parts - 11 WHERE label = 'posts'")
   expect(await store.posts('posts')).toEqual([])
   await store.post('posts', fresh)

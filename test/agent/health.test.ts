@@ -98,3 +98,8 @@ test('two fakes that share the promise closed each have their own health', async
   expect((await healthOf(fakeOf(async () => {}))).ready).toBe(true)
   expect((await healthOf(fakeOf(() => never))).ready).toBe(false)
 })
+
+test('the first probe of a virtual cluster finds its members ready, without any virtual time', async () => {
+  await using cluster = await simCluster({ nodes: 3 })
+  for (const node of cluster.nodes) expect((await healthOf(node)).reason).toBe('ok')
+})

@@ -14,7 +14,10 @@ const FORMER = `${FORMER_TABLE}:`
 
 const readFrom = (table: string, keys: string) =>
   `SELECT log, ${keys} AS keys, encode(bytes, 'base64') AS bytes FROM ${table}
-  WHERE label = $1 AND log NOT IN ($2, '') ORDER BY log, part`
+  WHERE label = $1 AND log <> '' AND log NOT IN (
+    SELECT log FROM ${table} head JOIN unnest($2::text[], $3::integer[]) AS known (log, parts) USING (log)
+    WHERE head.label = $1 AND head.part = 1 AND head.parts <= known.parts
+  ) ORDER BY log, part`
 
 const deleteFrom = (table: string) => `WITH gone AS (
   DELETE FROM ${table} head USING unnest($2::text[], $3::integer[]) AS merged (log, parts)
@@ -41,17 +44,25 @@ const DROP_FORMER = `SET TRANSACTION ISOLATION LEVEL READ COMMITTED; DO $$ BEGIN
 END $$`
 
 /** Reads the former table first, so that a log that moves meanwhile is not missed. */
-export async function read(query: Query, label: string, except: string): Promise<StoredLog[]> {
-  const former = await readFormer(query, label)
-  const { rows } = await query(readFrom(TABLE, 'keys'), [label, except])
+export async function read(
+  query: Query,
+  label: string,
+  known: readonly LogEnd[],
+): Promise<StoredLog[]> {
+  const former = await readFormer(query, label, known.filter(isFormer))
+  const { rows } = await query(readFrom(TABLE, 'keys'), [label, ...columnsOf(known, '')])
   return [...logsOf(former, FORMER), ...logsOf(rows, '')]
 }
 
 /** Asks first, since a missing table would leave an error in the server's log. */
-async function readFormer(query: Query, label: string): Promise<readonly Row[]> {
+async function readFormer(
+  query: Query,
+  label: string,
+  known: readonly LogEnd[],
+): Promise<readonly Row[]> {
   if ((await query(HAS_FORMER)).rowCount === 0) return []
   try {
-    return (await query(readFrom(FORMER_TABLE, 'NULL'), [label, ''])).rows
+    return (await query(readFrom(FORMER_TABLE, 'NULL'), [label, ...columnsOf(known, FORMER)])).rows
   } catch (error) {
     if (codeOf(error) === UNDEFINED_TABLE) return []
     throw error
@@ -64,7 +75,7 @@ export async function begin(
   log: StoredLog,
   merged: readonly LogEnd[],
 ) {
-  const former = merged.filter(({ id }) => id.startsWith(FORMER))
+  const former = merged.filter(isFormer)
   const own = [log.id, bufferOf(log.bytes), log.keys?.join(' ')]
   await query(BEGIN, [label, ...columnsOf(merged, ''), ...own])
   if (former.length === 0) return
@@ -90,6 +101,8 @@ function logsOf(rows: readonly Row[], prefix: string): StoredLog[] {
     keys: parts[0]?.keys?.split(' '),
   }))
 }
+
+const isFormer = ({ id }: LogEnd) => id.startsWith(FORMER)
 
 const columnsOf = (ends: readonly LogEnd[], prefix: string) => [
   ends.map(({ id }) => id.slice(prefix.length)),

@@ -5,12 +5,14 @@ import { isLoopbackHost } from '../../core/base/address.ts'
 import { announcesLeaf, HearsayError } from '../../core/index.ts'
 import type { Member } from '../../host/api/event-api.ts'
 import type { Node } from '../../host/api/node-api.ts'
+import { isOutvoted } from '../../host/base/is-leaving.ts'
 import { ownResolverOf } from '../../host/members/resolver.ts'
 import { seedResolver } from '../../node/resolve.ts'
 import { FUNCTION_SEED } from '../../node/seed-function.ts'
 import { surveyOf } from '../activity/survey.ts'
 import { reasonOf } from '../contract.ts'
 import type { Finding } from '../http/shapes.ts'
+import { notReadyText } from '../not-ready.ts'
 import { listed, plural, visible, visibleList } from '../terminal/text.ts'
 import { measuredText } from '../terminal/time.ts'
 import { type Symptom, seenFrom } from './causes.ts'
@@ -30,6 +32,8 @@ const WAIT_MS = 1000
 /** More names get one finding together. */
 const NAMES_SHOWN = 10
 const DNS_MS = 3 * WAIT_MS
+const CUT_OFF_FIX =
+  'repair the network between the members, and remove none of them, since they run; this member is then ready again by itself'
 const BESIDE_PROJECTS =
   'normal beside other projects on this machine; to join one, start the agent with its --label'
 
@@ -64,9 +68,10 @@ export function addressReasonOf(node: Node): string {
 }
 
 /** Explains why a node that has found members is not ready. */
-function checkReady(node: Node): Promise<readonly Finding[]> {
+async function checkReady(node: Node): Promise<readonly Finding[]> {
+  if (isOutvoted(node)) return [broken('ready', `this member ${notReadyText(node)}`, CUT_OFF_FIX)]
   const fix = 'read the log of another member as well'
-  return node.ready({ timeoutMs: WAIT_MS }).then(
+  return await node.ready({ timeoutMs: WAIT_MS }).then(
     () => [],
     (error: unknown) => [broken('ready', visible(reasonOf(error), 600), fix)],
   )

@@ -3,7 +3,7 @@
 
 import type { NodeEvent } from '../../host/api/event-api.ts'
 import type { Node } from '../../host/api/node-api.ts'
-import { isLeaving } from '../../host/base/is-leaving.ts'
+import { isLeaving, isOutvoted } from '../../host/base/is-leaving.ts'
 import { eventKinds } from '../choices.ts'
 import type { LogTrouble } from '../contract.ts'
 import {
@@ -119,7 +119,7 @@ export class NodeSide implements AgentSide {
     return exposureFactsOf(this.node, this.#hostExposure)
   }
 
-  isReady = (): boolean => this.#isReady
+  isReady = (): boolean => this.#isReady && !isOutvoted(this.node)
   isLeaving = (): boolean => this.#isLeaving || isLeaving(this.node)
   lag = (): ReturnType<AgentSide['lag']> => this.#lag.read()
 

@@ -37,7 +37,7 @@ export const routes = {
     method: 'GET',
     path: '/v1/ready',
     scope: 'open',
-    does: 'For a readiness probe: 200 once the agent has joined, 503 before that and while it leaves.',
+    does: 'For a readiness probe: 200 once the agent has joined, 503 before that, while it leaves, and while the other members go on without it.',
     query: shapes.noQuery,
     body: undefined,
     answer: { kind: 'json', shape: shapes.probe },

@@ -42,7 +42,7 @@ export const errorTable = {
       },
       unconfirmed: {
         cause:
-          'Too few members confirmed a write or broadcast in time, the writes of a lock, or the data of a node that called `leave()`.',
+          'Too few members confirmed a write or broadcast in time, the writes of a lock, or the data of a node that called `leave()`. A member that is [cut off](guarantees/partitions.md#a-member-that-is-cut-off) gets it for a broadcast that no other has.',
         retry:
           'Only if idempotent: the call has taken effect on this node, and spreads for as long as the node runs.',
         next: 'Look for [members that lack the value](troubleshooting/values.md).',

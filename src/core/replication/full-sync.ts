@@ -52,13 +52,18 @@ export function mergeInventory(
     (slots.unsettled.get(key) ?? -1) >= sinceMs && hasEnded(parts, slots.find(key))
   const needless = new Map<string, Feed[]>()
   for (const feed of feeds) {
-    const held = store.find(feed.feedKey) ?? store.open(feed, parts.now)
+    const known = store.find(feed.feedKey)
+    const held = known ?? store.open(feed, parts.now)
+    const { base, gcVersion } = held.replica
     if (held !== shared?.feed) store.update(held, (replica) => replica.catchUp(feed))
     for (const { key, version } of held.replica.entries) {
       if (version > feed.upTo || feed.versionByKey.has(key) || isNewTombstone(key)) continue
       needless.set(key, [...(needless.get(key) ?? []), held])
     }
-    reactToContext(parts, held)
+    // Two writers of a store merge each other's logs, so a record without news would never let them rest.
+    const isSame =
+      held === known && held.replica.base === base && held.replica.gcVersion === gcVersion
+    reactToContext(parts, held, !isSame)
   }
   const dropped = [...needless.values()].filter((held) => held.some((one) => one === shared?.feed))
   // A lease that this uncovers may need another repair, which must not wait for a calm minute again.

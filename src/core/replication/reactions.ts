@@ -66,8 +66,8 @@ export function reactToForgetting(parts: LocalParts<'held'>, change: Change): vo
 }
 
 /** Reacts to a change of the causal context, which readers do not see. */
-export function reactToContext(parts: LocalParts<'held'>, feed: Feed): void {
-  parts.state.disk?.copies.note(feed)
+export function reactToContext(parts: LocalParts<'held'>, feed: Feed, needsRecord = true): void {
+  if (needsRecord) parts.state.disk?.copies.note(feed)
   traceReplica(parts, feed)
 }
 

@@ -243,7 +243,7 @@ export interface Node extends AsyncDisposable, NodeMessages, NodeOnce, NodeOwner
    * Up to 512 bytes of name and payload travel by gossip. Larger payloads, of up to 32 MiB,
    * take longer, since members fetch them from each other; with `application: 'serf'` they are rejected. `coalesce`
    * affects only Serf agents, which may then merge events of one name. Resolves when a second member has the event,
-   * if there is one, and rejects with `HEARSAY_TIMEOUT` after 30 s. With `acks: 1`, it does not wait for that.
+   * if there is one. It rejects with `HEARSAY_TIMEOUT` after 30 s, or if this node is [cut off](guarantees/partitions.md#a-member-that-is-cut-off). With `acks: 1`, it does not wait for that.
    * Rejects with `HEARSAY_QUEUE_FULL` while 4096 events of this node wait to be sent. Waits
    * while members fetch 64 MiB of earlier ones.
    * @example

@@ -5,8 +5,8 @@
  * `hearsay/testing`. Only hearsay calls its methods, and they may change with any release.
  */
 export interface StateStore {
-  /** All logs of a label but one. A log that is merged meanwhile comes itself, or as part of its successor. */
-  read(label: string, except: string, signal?: AbortSignal): Promise<readonly StoredLog[]>
+  /** The logs of a label, without those that have not grown beyond `known`. One that is merged meanwhile comes itself, or as part of its successor. */
+  read(label: string, known: readonly LogEnd[], signal?: AbortSignal): Promise<readonly StoredLog[]>
   /** Begins a log with its snapshot. Only then does it delete those of `merged` that still have so many parts. */
   begin(
     label: string,

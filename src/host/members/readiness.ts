@@ -36,6 +36,8 @@ interface JoinCheck {
 interface Needs {
   readonly atLeast?: number | undefined
   readonly isJoinEnough?: boolean
+  /** A node that is ready answers without an event loop iteration, which a virtual clock would not give by itself. */
+  readonly isPrompt?: boolean
 }
 
 interface Waiter {
@@ -93,7 +95,7 @@ export class Readiness implements Part {
 
   /** Waits until the node is ready, and `atLeast` members are alive. `what` names the call in its error. */
   wait(
-    { atLeast, isJoinEnough = false, ...waiting }: Waiting & Needs,
+    { atLeast, isJoinEnough = false, isPrompt = false, ...waiting }: Waiting & Needs,
     what: string,
   ): Promise<Ready> {
     return wait({
@@ -101,7 +103,7 @@ export class Readiness implements Part {
       waiting,
       what,
       late: () => this.lateText(atLeast),
-      begin: (settle) => this.#await({ atLeast, isJoinEnough }, settle),
+      begin: (settle) => this.#await({ atLeast, isJoinEnough, isPrompt }, settle),
     })
   }
 
@@ -117,7 +119,8 @@ export class Readiness implements Part {
     const waiter: Waiter = { needs, settle }
     this.#waiters.add(waiter)
     if (this.#closed !== undefined) settle.reject(this.#closed)
-    // A node that is alone needs no event loop iteration, which a virtual clock would not give by itself.
+    else if (needs.isPrompt && needs.atLeast === undefined && this.isReady) this.#settle()
+    // A node that is alone is prompt for every caller.
     else if (this.#hasJoined && this.#parts.living() === 1) this.#settle()
     else this.memberChanged()
     return () => this.#waiters.delete(waiter)

@@ -212,7 +212,7 @@ test('an old log does not bring back a block that was lifted', async () => {
   const limiter = () => flexibleLimiter(cluster.node('n1'), { points: 5, duration: 60 })
   await cluster.forAll((key) => limiter().block(key, 0))
   await cluster.run(1000)
-  const [old = expect.unreachable()] = await cluster.database.read('', '')
+  const [old = expect.unreachable()] = await cluster.database.read('', [])
   await cluster.forAll((key) => limiter().delete(key))
   await cluster.run(700_000)
   await cluster.database.begin('', { ...old, id: 'old' }, [])
@@ -223,7 +223,7 @@ test('an old log does not bring back a block that was lifted', async () => {
 test('the database has no key of a client', async () => {
   await using cluster = await start()
   await cluster.passes('n1', 11)
-  const logs = await cluster.database.read('', '')
+  const logs = await cluster.database.read('', [])
   const text = logs.map(({ bytes }) => Buffer.from(bytes).toString()).join()
   expect([text.includes('"limit":10'), /example|login/.test(text)]).toEqual([true, false])
 })

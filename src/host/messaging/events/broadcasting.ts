@@ -22,6 +22,9 @@ import { userEvent } from './node-events.ts'
 /** Listeners receive no event with one of these names. */
 export const INTERNAL_EVENTS: readonly string[] = [LARGE_EVENT, TOPIC_EVENT, TRACE_EVENT]
 
+const CUT_OFF =
+  'this member is cut off, so no other has the event; they get it, or a gap, when they meet again; check the network'
+
 type Heard = Extract<Notice, { kind: 'event' }>
 
 export interface BroadcastingParts {
@@ -50,6 +53,8 @@ export interface Told {
 }
 
 export class Broadcasting implements Part {
+  /** The verdict of the council, which is built later. */
+  isCutOff = async () => false
   readonly #parts: BroadcastingParts
   /** Each sends an event that waits for subscriptions. */
   readonly #delayed = new Set<() => void>()
@@ -67,15 +72,18 @@ export class Broadcasting implements Part {
     parts.large.missed.on((count) => this.#noteMissed(count))
   }
 
-  /** Resolves when a second member holds the event, or else when it is on its way. */
+  /** Resolves when a second member holds the event, or when this node has no other member and is not cut off. */
   async broadcast(event: Told): Promise<{ readonly id: string }> {
     this.#open.enter()
     this.#calls++
     try {
-      return await this.#parts.gate.pass(event.payload.length, {}, () => {
+      const sent = await this.#parts.gate.pass(event.payload.length, {}, () => {
         const headStart = this.#parts.headStart()
         return headStart === undefined ? this.#send(event) : this.#sendAfter(headStart, event)
       })
+      if (event.waits && this.#parts.large.copies.isAlone && (await this.isCutOff()))
+        throw unconfirmed(CUT_OFF)
+      return sent
     } finally {
       this.#calls--
       this.#open.leave()

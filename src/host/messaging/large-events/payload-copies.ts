@@ -23,7 +23,7 @@ export class PayloadCopies {
 
   /** Resolves with false at the time limit. Call it before any member learns the id. */
   async awaitCopy(id: string, timeoutMs: Millis): Promise<boolean> {
-    if (this.#isAlone) return true
+    if (this.isAlone) return true
     const begin = (settle: Settle<true>) => {
       this.#waitsById.set(id, settle)
       return () => void this.#waitsById.delete(id)
@@ -42,7 +42,7 @@ export class PayloadCopies {
     if (this.#waitsById.size === 0) return
     // The list of members is only up to date after all parts have received the change.
     this.#parts.clock.soon(() => {
-      if (this.#isAlone) for (const { resolve } of this.#waitsById.values()) resolve(true)
+      if (this.isAlone) for (const { resolve } of this.#waitsById.values()) resolve(true)
     })
   }
 
@@ -50,7 +50,8 @@ export class PayloadCopies {
     this.#group.end(error)
   }
 
-  get #isAlone(): boolean {
+  /** Whether no other member could get an event. */
+  get isAlone(): boolean {
     const { links, others } = this.#parts
     return !others().some((name) => links.canReach(name))
   }

@@ -52,6 +52,10 @@ export interface Storage {
   confirmed?(isUrgent: boolean): Promise<unknown> | undefined
   /** A member has changed, or its marks. */
   memberSeen?(member: MemberView): void
+  /** Called at the start, and after each change of the council's state. */
+  votersChanged?(voters: Voters): void
+  /** Whether a database shows that other members go on without this one. */
+  readonly isOutvoted?: boolean
   keysChanged?(keyring: readonly Uint8Array[]): void
   /** Whether a leave need not wait. A call begins what is left to do. */
   handOver?(): boolean
@@ -59,6 +63,13 @@ export interface Storage {
   close(): Promise<HearsayError | undefined>
   counters(): Readonly<Record<string, number>>
   report(): DiskReport | undefined
+}
+
+/** The council, as far as other-side.ts needs it. */
+export interface Voters {
+  readonly areLacking: () => boolean
+  /** Whether this member reaches a quorum. If it knows no term yet, the call looks for one. */
+  readonly checkQuorum: () => boolean
 }
 
 export interface StorageParts {

@@ -4,7 +4,7 @@
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, concatBytes, utf8ToBytes } from '@noble/hashes/utils.js'
 import { withoutPasswords } from '../../../core/base/passwords.ts'
-import { HearsayError, type RowRecord } from '../../../core/index.ts'
+import { HearsayError, type Millis, type RowRecord } from '../../../core/index.ts'
 import type { LogEnd, StateStore, StoredLog } from '../../api/store-api.ts'
 import { WaitGroup, wait, waitAtMost } from '../../base/async/waiting.ts'
 import { codeOf, messageOf } from '../../base/thrown.ts'
@@ -17,6 +17,19 @@ const RELEASE_MS = 1000
 /** Takes the place of a digest for a node that admits members without a key of the application. */
 const NO_KEY = 'none'
 const PROBE_ID = 0
+/** The limit of the database's columns for the id of a post, and for the parts of a log. */
+export const INTEGER_MAX = 2 ** 31 - 1
+
+export interface PostContent {
+  /** The ends of jobs (store-posts.ts). */
+  readonly records: readonly RowRecord[]
+  /** A question whether another side goes on, with the time on the clock of its author (other-side.ts). */
+  readonly askedMs?: Millis
+  /** The answer: the time of each question, by the id of its post. */
+  readonly answered?: Readonly<Record<number, Millis>>
+}
+
+export type ReadPost = PostContent & { readonly id: number }
 
 export interface StoreCallsParts extends Pick<StorageParts, 'clock' | 'config'> {
   readonly store: StateStore
@@ -46,11 +59,10 @@ export class StoreCalls {
     return this.#keys.size > size
   }
 
-  /** `hasForeign` says that the label also has logs under other keys. */
-  async read(except = ''): Promise<{ logs: readonly StoredLog[]; hasForeign: boolean }> {
-    const all = await this.#call((store, label, signal) => store.read(label, except, signal))
-    const logs = all.filter((log) => this.#isOwn(log))
-    return { logs, hasForeign: logs.length < all.length }
+  /** `ends` also has the logs under other keys. */
+  async read(known: readonly LogEnd[]): Promise<{ logs: readonly StoredLog[]; ends: LogEnd[] }> {
+    const all = await this.#call((store, label, signal) => store.read(label, known, signal))
+    return { logs: all.filter(this.#isOwn), ends: all.map(({ id, parts }) => ({ id, parts })) }
   }
 
   /** Resolves with the end of the new log. */
@@ -73,19 +85,23 @@ export class StoreCalls {
     return this.#call((store, label, signal) => store.has(label, end, signal))
   }
 
-  post(records: readonly RowRecord[], id = 1 + (this.#newId() % (2 ** 31 - 1))): Promise<void> {
-    const post = { id, text: JSON.stringify({ keys: [...this.#keys], records }) }
+  newPostId(): number {
+    return 1 + (this.#newId() % INTEGER_MAX)
+  }
+
+  post(content: Partial<PostContent>, id = this.newPostId()): Promise<void> {
+    const post = { id, text: JSON.stringify({ keys: [...this.#keys], records: [], ...content }) }
     return this.#call((store, label, signal) => store.post(label, post, signal))
   }
 
-  async posts(): Promise<readonly { id: number; records: readonly RowRecord[] }[]> {
+  async posts(): Promise<readonly ReadPost[]> {
     const posts = await this.#call((store, label, signal) => store.posts(label, signal))
     return posts.map(({ id, text }) => ({ id, ...JSON.parse(text) })).filter(this.#isOwn)
   }
 
   /** Commits one small row, to find out whether this node can write. */
   probe(): Promise<void> {
-    return this.post([], PROBE_ID)
+    return this.post({}, PROBE_ID)
   }
 
   /** Gives up the calls that are left, and refuses later ones. */

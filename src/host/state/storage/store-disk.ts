@@ -23,10 +23,11 @@ import { show } from '../../base/texts.ts'
 import type { Disk } from './disk.ts'
 import { knowsFeeds, OLD_MS, wallMsOf } from './old-copy.ts'
 import { absorb, type StorageParts, sharedBook } from './storage.ts'
-import type { StoreCalls } from './store-calls.ts'
+import { INTEGER_MAX, type StoreCalls } from './store-calls.ts'
 
 /** The pause between two probes is this share of the outage so far. A single member refuses writes during that pause. */
 const PAUSE_SHARE = 1 / 60
+const KNOWN_MAX = 256
 const LEFT_OUT =
   'this log in state.store is older than the memory of deletions in the cluster, so its shared values are left out; to return to a backup, stop all members before you restore it; otherwise delete the rows of this log'
 
@@ -47,6 +48,10 @@ export class StoreDisk implements Disk {
   #own: LogEnd | undefined
   /** The logs that this node holds all of. */
   #merged: LogEnd[] = []
+  /** The logs that it has read, merged or not. */
+  #known: readonly LogEnd[] = []
+  /** Its own latest log, at a length that it never reaches. So no read brings it. */
+  #written: readonly LogEnd[] = []
   /** The log is lost, perhaps to another writer. To take that writer's log in turn would never end. */
   #yields = false
   #isFresh = false
@@ -64,13 +69,23 @@ export class StoreDisk implements Disk {
 
   /** Merges the logs of all other writers into this node. Resolves with the error for a log that cannot be read. */
   async load(): Promise<HearsayError | undefined> {
-    return await this.#merge((await this.#calls.read(this.#own?.id)).logs, wallMsOf(this.#parts))
+    const { logs, ends } = await this.#calls.read(this.#own ? this.#written : [])
+    this.#known = ends
+    return await this.#adopt(logs, wallMsOf(this.#parts))
   }
 
-  /** The same for a node that has no other source. It cannot know whether state under other keys is its own. */
+  /** The same for the logs that have grown since the last read. Without those, the database sends nothing. */
+  async loadNews(): Promise<void> {
+    const { logs, ends } = await this.#calls.read([...this.#known, ...this.#written])
+    const isUnchanged = ({ id }: LogEnd) => !ends.some((end) => end.id === id)
+    this.#known = [...this.#known.filter(isUnchanged), ...ends].slice(-KNOWN_MAX)
+    await this.#merge(logs, wallMsOf(this.#parts))
+  }
+
+  /** Merges all logs for a node that has no other source. It cannot know whether state under other keys is its own. */
   async loadFirst(): Promise<HearsayError | undefined> {
-    const { logs, hasForeign } = await this.#calls.read()
-    if (logs.length > 0 || !hasForeign) return await this.#merge(logs)
+    const { logs, ends } = await this.#calls.read([])
+    if (logs.length > 0 || ends.length === 0) return await this.#adopt(logs)
     const text = `state.store has the state of the label ${show(this.#parts.config.label)} under another key; give each cluster a label of its own, or start once with the old and the new key in keyring; without the old key, see docs/state/postgresql.md#labels-and-keys`
     return new HearsayError('HEARSAY_DATA_DIR', text, { reason: 'other-key' })
   }
@@ -116,6 +131,7 @@ export class StoreDisk implements Disk {
     const merged = this.#yields ? [] : [...this.#merged, ...(own ? [own] : [])]
     this.#yields = false
     this.#own = await this.#calls.begin(bytes, merged)
+    this.#written = [{ id: this.#own.id, parts: INTEGER_MAX }]
     this.#merged = []
     this.#outage = undefined
   }
@@ -131,7 +147,15 @@ export class StoreDisk implements Disk {
     throw error
   }
 
-  async #merge(logs: readonly StoredLog[], currentMs?: Millis): Promise<HearsayError | undefined> {
+  /** Merges all logs, so that the next snapshot can replace them. */
+  async #adopt(logs: readonly StoredLog[], currentMs?: Millis): Promise<HearsayError | undefined> {
+    const { merged, unreadable } = await this.#merge(logs, currentMs)
+    this.#merged = merged
+    this.#isFresh = true
+    return unreadable.map((log) => this.#judgeUnreadable(log)).find((error) => error !== undefined)
+  }
+
+  async #merge(logs: readonly StoredLog[], currentMs: Millis | undefined) {
     const parts = this.#parts
     const merged: LogEnd[] = []
     const unreadable: StoredLog[] = []
@@ -151,9 +175,7 @@ export class StoreDisk implements Disk {
         parts.rows.restore(rows)
       } else await absorb(parts, { copies, rows, onMerged: () => merged.push(end) })
     }
-    this.#merged = merged
-    this.#isFresh = true
-    return unreadable.map((log) => this.#judgeUnreadable(log)).find((error) => error !== undefined)
+    return { merged, unreadable }
   }
 
   #judgeUnreadable({ id, parts, bytes }: StoredLog): HearsayError | undefined {

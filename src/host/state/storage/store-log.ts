@@ -14,6 +14,8 @@ import type { StoreDisk } from './store-disk.ts'
 /** A writer looks for the logs of others: soon for the last writes of its predecessor, and then rarely. */
 const FIRST_REVIEW_MS = 10_000
 const REVIEW_MS = 3_600_000
+/** While a member is silent, it looks this often for the writes of another side. A log that has grown is read whole. */
+const NEWS_MS = 15_000
 /** A failover loses the latest commits. A database that is idle afterwards may go to sleep. */
 const CHECK_MS = 30_000
 const LAST_CHECK_MS = 3000
@@ -25,6 +27,7 @@ export class StoreLog {
   readonly #disk: StoreDisk
   readonly #persistence: Persistence
   readonly #nextReview: Deadline
+  readonly #nextNews: Deadline
   readonly #nextCheck: Deadline
   /** Each write postpones the check, without setting the timer. */
   #checkAtMs = 0
@@ -39,6 +42,7 @@ export class StoreLog {
       retryMs: () => disk.retryMs,
     })
     this.#nextReview = new Deadline(clock, () => void this.#review())
+    this.#nextNews = new Deadline(clock, () => void disk.loadNews().catch(() => this.expectNews()))
     this.#nextCheck = new Deadline(clock, (atMs) =>
       atMs < this.#checkAtMs ? this.#nextCheck.by(this.#checkAtMs) : void this.#check(),
     )
@@ -59,6 +63,11 @@ export class StoreLog {
     return this.#persistence.written(isUrgent)
   }
 
+  /** Plans to merge what other writers have added. Their logs stay, or each side would write all state again and again. */
+  expectNews(): void {
+    this.#nextNews.by(this.#parts.clock.now() + NEWS_MS)
+  }
+
   /** Begins the log anew, with a snapshot. */
   rewrite(): void {
     this.#persistence.replace()
@@ -68,7 +77,7 @@ export class StoreLog {
   /** Stores the rest. Resolves with the failure if the database lacks something. */
   async close(): Promise<HearsayError | undefined> {
     const { clock, logger } = this.#parts
-    for (const timer of [this.#nextReview, this.#nextCheck]) timer.stop()
+    for (const timer of [this.#nextReview, this.#nextNews, this.#nextCheck]) timer.stop()
     const isWritten = this.written(false)?.catch(() => {}) === undefined
     if (
       isWritten &&

@@ -1,38 +1,52 @@
-// Carries the end of a job across a partition, through the database that both sides reach. A member that cannot report
-// the end to the seats posts its rows. While a member is silent, the writer reads the posts, and passes them to the seats.
+// Connects the sides of a partition through the database that both reach. While a member is silent, the writer of each
+// side reads the posts in rounds. A healthy cluster has no rounds.
 //
-// So the key is finished before its lease ends, and no call reads the database. The logs have the same rows, but only
-// together with all values.
+//   the end of a job     A member that cannot report it to the seats posts its rows, and the writer passes them on. So the
+//                        key is finished before its lease ends, and no call reads the database.
+//   shared values        Each round makes the writer look for logs that have grown (store-log.ts). That needs no post, so
+//                        it also finds the last write of a process that has ended.
+//   who goes on          other-side.ts
 
 import type { MemberView, Millis } from '../../../core/index.ts'
-import { Deadline } from '../../base/deadline.ts'
+import { Deadline, NEVER } from '../../base/deadline.ts'
 import { messageOf } from '../../base/thrown.ts'
 import { warnEachMinute } from '../../base/warning-limit.ts'
+import type { OtherSide } from './other-side.ts'
 import type { StorageParts } from './storage.ts'
 import type { StoreCalls } from './store-calls.ts'
+import type { StoreLog } from './store-log.ts'
 import type { Change } from './stored-rows.ts'
 
-const PAUSE_MS = 1000
-/** The pause between two reads is at least this share of the latest silence, since only long leases last that long. */
+/** The pause between two rounds is a share of the time since the last sign of another side, within these limits. */
 const PAUSE_SHARE = 1 / 60
+const PAUSE_MS_MIN = 1000
+const PAUSE_MS_MAX = 10_000
+/** A side that reaches the database gives a sign within seconds, so a longer silence is a lost host. */
 const SILENT_MS_MAX = 3_600_000
 const FAILED =
-  'state.store does not answer, so a job that ends behind a partition may run again; check the database'
+  'state.store does not answer while a member is silent, so a job that ends behind a partition may run again; check the database'
+
+export interface StorePostsParts extends Pick<StorageParts, 'clock' | 'logger' | 'rows'> {
+  readonly calls: StoreCalls
+  readonly otherSide: OtherSide
+  /** Undefined unless this node is the writer. */
+  readonly log: () => StoreLog | undefined
+}
 
 export class StorePosts {
-  readonly #parts: StorageParts
-  readonly #calls: StoreCalls
-  readonly #isWriter: () => boolean
+  readonly #parts: StorePostsParts
   readonly #next: Deadline
-  readonly #silentMsByName = new Map<string, Millis>()
+  readonly #silent = new Set<string>()
+  /** When a member last fell silent, or another side last posted. */
+  #signMs: Millis = 0
   #unsent: Change[] = []
   #knownIds: ReadonlySet<number> = new Set()
+  /** A silence has ended, and the member may have posted or written until then. */
+  #isLastRoundDue = false
   #isBusy = false
 
-  constructor(parts: StorageParts, calls: StoreCalls, isWriter: () => boolean) {
+  constructor(parts: StorePostsParts) {
     this.#parts = parts
-    this.#calls = calls
-    this.#isWriter = isWriter
     this.#next = new Deadline(parts.clock, () => void this.#exchange())
   }
 
@@ -41,17 +55,26 @@ export class StorePosts {
     this.#next.by(this.#parts.clock.now())
   }
 
-  memberSeen({ hearsay, name, status }: MemberView): void {
-    const nowMs = this.#parts.clock.now()
-    if (!hearsay || status === 'alive' || status === 'left') this.#silentMsByName.delete(name)
-    else {
-      this.#silentMsByName.set(name, nowMs)
-      this.#next.by(nowMs + PAUSE_MS)
-    }
+  memberSeen({ hasCrashed, hearsay, name, status }: MemberView): void {
+    if (!hearsay) return
+    if (status === 'suspect' || (status === 'dead' && !hasCrashed)) this.#silent.add(name)
+    else if (this.#silent.delete(name) || status === 'dead') this.#isLastRoundDue = true
+    else return
+    this.hurry()
+  }
+
+  /** Begins the rounds, or returns to their shortest pause. */
+  hurry(): void {
+    this.#signMs = this.#parts.clock.now()
+    this.#next.by(this.#signMs + PAUSE_MS_MIN)
   }
 
   stop(): void {
     this.#next.stop()
+  }
+
+  get #mustRead(): boolean {
+    return this.#silent.size > 0 || this.#isLastRoundDue || this.#parts.otherSide.isAsking
   }
 
   async #exchange(): Promise<void> {
@@ -59,7 +82,7 @@ export class StorePosts {
     this.#isBusy = true
     try {
       if (this.#unsent.length > 0) await this.#post()
-      if (this.#silentMsByName.size > 0 && this.#isWriter()) await this.#read()
+      if (this.#mustRead) await this.#read()
     } catch (error) {
       warnEachMinute(this.#parts, { why: messageOf(error) }, FAILED)
     }
@@ -67,28 +90,32 @@ export class StorePosts {
     this.#next.by(this.#parts.clock.now() + this.#pauseMs())
   }
 
-  /** Infinite if nothing is left to do. */
   #pauseMs(): Millis {
-    const nowMs = this.#parts.clock.now()
-    let shortestMs = this.#unsent.length > 0 ? 0 : Number.POSITIVE_INFINITY
-    for (const [name, sinceMs] of this.#silentMsByName)
-      if (nowMs - sinceMs > SILENT_MS_MAX) this.#silentMsByName.delete(name)
-      else shortestMs = Math.min(shortestMs, nowMs - sinceMs)
-    return Math.max(PAUSE_MS, shortestMs * PAUSE_SHARE)
+    const quietMs = this.#parts.clock.now() - this.#signMs
+    if (quietMs > SILENT_MS_MAX) this.#silent.clear()
+    if (this.#unsent.length > 0) return PAUSE_MS_MIN
+    if (!this.#mustRead) return NEVER
+    return Math.min(PAUSE_MS_MAX, Math.max(PAUSE_MS_MIN, quietMs * PAUSE_SHARE))
   }
 
   async #post(): Promise<void> {
-    const { clock, rows } = this.#parts
+    const { calls, clock, rows } = this.#parts
     this.#unsent = this.#unsent.filter(([, { untilMs }]) => untilMs > clock.now())
     const records = this.#unsent.map(rows.recordOf)
-    await this.#calls.post(records)
+    await calls.post({ records })
     this.#unsent.splice(0, records.length)
   }
 
   async #read(): Promise<void> {
-    const posts = await this.#calls.posts()
+    const { calls, clock, otherSide, rows } = this.#parts
+    const log = this.#parts.log()
+    this.#isLastRoundDue = false
+    if (log === undefined) return
+    log.expectNews()
+    const posts = await calls.posts()
     const news = posts.filter(({ id }) => !this.#knownIds.has(id))
     this.#knownIds = new Set(posts.map(({ id }) => id))
-    this.#parts.rows.restore(news.flatMap(({ records }) => records))
+    rows.restore(news.flatMap(({ records }) => records))
+    if (await otherSide.exchange(posts)) this.#signMs = clock.now()
   }
 }

@@ -23,7 +23,8 @@ import { warnEachMinute } from '../../base/warning-limit.ts'
 import type { DiskReport } from '../../reports/activity/sources.ts'
 import { diskAdvice, STORE_FAILED } from './disk.ts'
 import { Flushes, GROUP_MS } from './flushes.ts'
-import { countersOf, noCounts, type Storage, type StorageParts } from './storage.ts'
+import { OtherSide } from './other-side.ts'
+import { countersOf, noCounts, type Storage, type StorageParts, type Voters } from './storage.ts'
 import { refusalOf, StoreCalls, type StoreCallsParts } from './store-calls.ts'
 import { StoreDisk } from './store-disk.ts'
 import { StoreLog } from './store-log.ts'
@@ -72,6 +73,7 @@ export class StoreStorage implements Storage {
   readonly #election: Deadline
   readonly #flushes: Flushes
   readonly #posts: StorePosts
+  readonly #otherSide: OtherSide
   readonly #calls: StoreCalls
   readonly #standIns: StoreStandIns
   /** Present while this node is the writer. */
@@ -98,9 +100,11 @@ export class StoreStorage implements Storage {
     this.#flushes.onLate = () =>
       warnEachMinute(parts, { writer: this.#slowWriter ?? this.#writers.first }, LATE)
     this.#calls = new StoreCalls(parts)
-    this.#posts = new StorePosts(parts, this.#calls, () => this.#log !== undefined)
+    const shared = { ...parts, calls: this.#calls, writers: this.#writers }
+    this.#otherSide = new OtherSide({ ...shared, isLeaving: () => this.#isLeaving })
+    this.#posts = new StorePosts({ ...shared, otherSide: this.#otherSide, log: () => this.#log })
     this.#standIns = new StoreStandIns({
-      ...{ ...parts, calls: this.#calls, writers: this.#writers },
+      ...shared,
       mayWrite: () => this.isComplete && !this.#isLeaving,
       isFailing: () => this.#log?.isFailing === true,
       onChange: () => this.#elect(),
@@ -245,6 +249,15 @@ export class StoreStorage implements Storage {
   }
 
   // ---- all members ------------------------------------------------------------------------
+
+  votersChanged(voters: Voters): void {
+    this.#otherSide.voters = voters
+    if (this.#otherSide.isAsking) this.#posts.hurry()
+  }
+
+  get isOutvoted(): boolean {
+    return this.#otherSide.goesOn
+  }
 
   settled(): Promise<void> | undefined {
     const { durability, hasPeers } = this.#parts

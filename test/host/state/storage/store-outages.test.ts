@@ -176,31 +176,27 @@ describe('a job that ends behind a partition', () => {
   test.each([
     ['waits for it', 0, true],
     ['comes after its lease', 60_000, false],
-  ])(
-    'is not repeated by a call that %s, and no member reads all logs',
-    async (_, afterMs, wait) => {
-      for (const name of ['n1', 'n2', 'n3']) {
-        const { cluster, store } = await stored(3)
-        const runners: string[] = []
-        const run = (node: Node) => {
-          const job = () =>
-            new Promise((done) => cluster.after(15_000, () => done(runners.push(node.name))))
-          return node.once('invoices', job, { ...DAY, wait })
-        }
-        await cluster.run(15_000)
-        void run(cluster.node(name))
-        await cluster.run(1000)
-        cluster.partition([name])
-        await cluster.run(afterMs)
-        const outcome = run(cluster.node(name === 'n1' ? 'n2' : 'n1'))
-        await cluster.run(25_000)
-        const read = vi.spyOn(store, 'read')
-        expect(await cluster.complete(outcome)).toEqual({ ran: false, by: name })
-        await cluster.run(30_000)
-        expect([runners, read.mock.calls]).toEqual([[name], []])
+  ])('is not repeated by a call that %s', async (_, afterMs, wait) => {
+    for (const name of ['n1', 'n2', 'n3']) {
+      const { cluster } = await stored(3)
+      const runners: string[] = []
+      const run = (node: Node) => {
+        const job = () =>
+          new Promise((done) => cluster.after(15_000, () => done(runners.push(node.name))))
+        return node.once('invoices', job, { ...DAY, wait })
       }
-    },
-  )
+      await cluster.run(15_000)
+      void run(cluster.node(name))
+      await cluster.run(1000)
+      cluster.partition([name])
+      await cluster.run(afterMs)
+      const outcome = run(cluster.node(name === 'n1' ? 'n2' : 'n1'))
+      await cluster.run(25_000)
+      expect(await cluster.complete(outcome)).toEqual({ ran: false, by: name })
+      await cluster.run(30_000)
+      expect(runners).toEqual([name])
+    }
+  })
 
   test('is not repeated either if its runner has ended another one there before', async () => {
     const { cluster } = await stored(3)
