@@ -2,8 +2,10 @@
 // it, this writes a new file beside it, syncs that, moves it over the old one and syncs the folder.
 // So there is a complete file of that name at every moment. After a failure the end of the file is
 // unknown, so the next job must replace it.
+//
+// An append is one system call. Only a sync, which follows within a second, checks that the file is still in its place.
 
-import { type BigIntStats, fdatasync, fsync, statSync } from 'node:fs'
+import { type BigIntStats, fdatasync, fsync, statSync, write } from 'node:fs'
 import { type FileHandle, open, rename, rm, stat } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import type { DiskJob } from '../core/index.ts'
@@ -32,9 +34,12 @@ export class DiskFile implements Disk {
     this.#onClose = onClose
   }
 
-  async run(job: DiskJob): Promise<void> {
-    if (job.kind === 'replace') await this.#replace(job.bytes)
-    else await this.#append(job)
+  run(job: DiskJob): Promise<void> {
+    if (job.kind === 'replace') return this.#replace(job.bytes)
+    const file = this.#file
+    if (file === undefined) return Promise.reject(new Error('the file is not open'))
+    const appended = append(file.fd, job.bytes)
+    return job.sync ? appended.then(() => this.#sync(file)) : appended
   }
 
   async close(): Promise<void> {
@@ -42,15 +47,9 @@ export class DiskFile implements Disk {
     await this.#onClose()
   }
 
-  async #append({ bytes, sync }: Extract<DiskJob, { kind: 'append' }>): Promise<void> {
-    if (this.#file === undefined) throw new Error('the file is not open')
-    // Both go at once, since a caller may wait. `appendFile` writes everything, in as many pieces as the system takes.
-    await Promise.all([this.#expectInPlace(), bytes.length > 0 && this.#file.appendFile(bytes)])
-    if (sync) await flush(this.#file, 'datasync')
-  }
-
   /** Throws if the file was deleted or moved: appended data would be lost after a restart. */
-  async #expectInPlace(): Promise<void> {
+  async #sync(file: FileHandle): Promise<void> {
+    await flush(file, 'datasync')
     const { dev, ino } = await stat(this.#path, EXACT)
     if (ino === this.#opened?.ino && dev === this.#opened.dev) return
     throw new Error(`${this.#path} was moved or replaced while it was in use`)
@@ -78,6 +77,19 @@ export class DiskFile implements Disk {
     this.#file = undefined
     await file?.close()
   }
+}
+
+/** Writes all bytes, in as many pieces as the system takes. A handle's `appendFile` would make a dozen promises. */
+function append(descriptor: number, bytes: Uint8Array): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const writeFrom = (at: number) => {
+      if (at === bytes.length) return resolve()
+      write(descriptor, bytes, at, bytes.length - at, null, (error, count) =>
+        error ? reject(error) : writeFrom(at + count),
+      )
+    }
+    writeFrom(0)
+  })
 }
 
 /** Writes a new file that only this user can read, and syncs it. */

@@ -84,9 +84,12 @@ export class ProcessDisk implements Disk {
     this.#file = new DiskFile(this.path, async () => await this.#unlock?.())
   }
 
-  async run(job: DiskJob): Promise<void> {
+  run(job: DiskJob): Promise<void> {
     if (this.#wallMs() > this.#currentMs + NOTE_EVERY_MS) this.#noteLater()
-    if (job.kind === 'append') return await this.#file.run(job)
+    return job.kind === 'append' ? this.#file.run(job) : this.#replace(job)
+  }
+
+  async #replace(job: DiskJob): Promise<void> {
     const merged = [...this.merged]
     if (!isThere(join(dirname(this.path), PROJECT_FILE))) await this.#makeFolder()
     await this.#file.run(job)

@@ -71,8 +71,10 @@ export class Persistence {
   /** Calls `then` once all accepted records are as durable as configured; never if writes fail. */
   whenSettled(then: () => void): void {
     const upTo = this.#queue.given
-    if (this.#queue.safe >= upTo) then()
-    else if (!this.#queue.isFailing) this.#waiters.push({ upTo, then })
+    if (this.#queue.safe >= upTo) return then()
+    if (!this.#queue.isFailing) this.#waiters.push({ upTo, then })
+    this.#queue.hurry()
+    this.#rearm()
   }
 
   #rearm(): void {

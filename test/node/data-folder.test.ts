@@ -207,7 +207,7 @@ describe.runIf(CAN_DELETE_OPEN_FILES)('a failing disk', () => {
 })
 
 describe('a moved file', () => {
-  test('fails each append, because its records would be lost', async () => {
+  test('fails each sync, because its records would be lost', async () => {
     const folder = newFolder()
     const { disk } = await begin(folder)
     const file = join(folder, 'hearsay.state')

@@ -23,6 +23,7 @@ async function newFile() {
   await disk.run({ kind: 'replace', bytes: Uint8Array.of(1) })
   return {
     append: () => disk.run({ kind: 'append', bytes: Uint8Array.of(2), sync: true }),
+    disk,
     read: () => [...readFileSync(path)],
   }
 }
@@ -57,6 +58,14 @@ test.each([
   const file = await newFile()
   pathsReport(fields)
   await expect(file.append()).rejects.toThrow('moved or replaced')
+})
+
+test('an append without a sync does not ask for the place of its file', async () => {
+  const { disk, read } = await newFile()
+  vi.mocked(stat).mockClear()
+  await disk.run({ kind: 'append', bytes: Uint8Array.of(2, 3), sync: false })
+  expect(read()).toEqual([1, 2, 3])
+  expect(stat).not.toHaveBeenCalled()
 })
 
 test('files and folders are synced by their descriptors if handles cannot sync', async () => {

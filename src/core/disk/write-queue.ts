@@ -20,7 +20,7 @@ export type Durability = 'none' | 'async' | 'fsync'
 
 /** One write to a state file. */
 export type DiskJob =
-  /** Append to the file; with `sync`, also flush it to the disk. */
+  /** Append to the file; with `sync`, also flush it to the disk, and check that it is still in its place. */
   | { readonly kind: 'append'; readonly bytes: Uint8Array; readonly sync: boolean }
   /** Replace the whole file atomically, and flush it to the disk. */
   | { readonly kind: 'replace'; readonly bytes: Uint8Array }
@@ -30,8 +30,6 @@ export interface WriteQueueOptions {
   readonly book: Book
   /** The size of the file; undefined if the first job must make it. */
   readonly fileBytes: number | undefined
-  /** Records of this time are written together. */
-  readonly groupMs?: number | undefined
   /** The pause after a failure. By default it doubles with each retry. */
   readonly retryMs?: ((retries: number) => number) | undefined
 }
@@ -42,7 +40,8 @@ export interface Book {
   file(wallMs: number): Uint8Array
 }
 
-const GROUP_MS = 10
+/** Records that no caller waits for, such as the copies of other members' writes, are collected for this time. */
+export const GROUP_MS = 250
 const GROUP_BYTES = 65_536
 /** With `async`, a power failure costs at most this much. */
 const SYNC_EVERY_MS = 1000
@@ -52,7 +51,6 @@ const LOG_BYTES_MIN = 4 * 1_048_576
 export class WriteQueue {
   readonly #durability: Durability
   readonly #contents: Book
-  readonly #groupMs: number
   readonly #retryMs: (retries: number) => number
   #waiting = new ByteWriter()
   #dueMs = Number.POSITIVE_INFINITY
@@ -69,11 +67,10 @@ export class WriteQueue {
   #isFailing = false
 
   constructor(options: WriteQueueOptions) {
-    const { durability, book: contents, fileBytes, groupMs = GROUP_MS } = options
+    const { durability, book: contents, fileBytes } = options
     this.#retryMs = options.retryMs ?? backOffMs
     this.#durability = durability
     this.#contents = contents
-    this.#groupMs = groupMs
     this.#headBytes = fileBytes ?? 0
     this.#mustReplace = fileBytes === undefined
   }
@@ -118,7 +115,7 @@ export class WriteQueue {
       this.#given++
       if (!isUrgent && this.#durability === 'none') continue
       this.#contents.apply?.(record)
-      this.#write(record, nowMs + (isUrgent ? 0 : this.#groupMs))
+      this.#write(record, nowMs + (isUrgent ? 0 : GROUP_MS))
       this.#mustSync ||= isUrgent
       this.#mustReplace ||= record.record === 'life'
     }
@@ -134,7 +131,7 @@ export class WriteQueue {
   replace(nowMs: number): void {
     this.#given++
     this.#mustReplace = true
-    if (!this.#isFailing) this.#dueMs = Math.min(this.#dueMs, nowMs + this.#groupMs)
+    if (!this.#isFailing) this.#dueMs = Math.min(this.#dueMs, nowMs + GROUP_MS)
   }
 
   #write(record: KeptRecord | RowRecord, dueMs: number): void {

@@ -27,16 +27,16 @@ function countOf(file: Uint8Array): number {
 }
 
 describe('groups', () => {
-  test('records of ten milliseconds are written together', () => {
+  test('records that nobody awaits are collected for a quarter of a second', () => {
     const queue = queueOf('fsync')
     expect(queue.deadline).toBe(NEVER)
     queue.give([write(1)], 100)
     queue.give([write(2)], 105)
-    expect(queue.deadline).toBe(110)
-    expect(queue.take(109, 0)).toBeUndefined()
-    expect(queue.take(110, 0)).toMatchObject({ kind: 'append', sync: true })
+    expect(queue.deadline).toBe(350)
+    expect(queue.take(349, 0)).toBeUndefined()
+    expect(queue.take(350, 0)).toMatchObject({ kind: 'append', sync: true })
     expect([queue.given, queue.safe]).toEqual([2, 0])
-    queue.ended('done', 112)
+    queue.ended('done', 352)
     expect([queue.safe, queue.deadline]).toEqual([2, NEVER])
   })
 
@@ -50,13 +50,14 @@ describe('groups', () => {
   test('one job runs at a time, and the next has all records since', () => {
     const queue = queueOf('fsync')
     queue.give([write(1)], 0)
+    queue.hurry()
     queue.take(10, 0)
     queue.give([write(2), write(3)], 11)
     expect([queue.deadline, queue.take(500, 0)]).toEqual([NEVER, undefined])
-    queue.ended('done', 30)
+    queue.ended('done', 530)
     expect(queue.safe).toBe(1)
-    queue.take(30, 0)
-    queue.ended('done', 40)
+    queue.take(530, 0)
+    queue.ended('done', 540)
     expect(queue.safe).toBe(3)
   })
 })
@@ -66,11 +67,11 @@ describe('durability', () => {
     const queue = queueOf('async')
     queue.give([write(1)], 0)
     expect(queue.safe).toBe(1)
-    expect(queue.take(10, 0)).toMatchObject({ kind: 'append', sync: false })
-    queue.ended('done', 11)
-    expect(queue.deadline).toBe(1010)
-    expect(queue.take(1010, 0)).toMatchObject({ sync: true })
-    queue.ended('done', 1011)
+    expect(queue.take(250, 0)).toMatchObject({ kind: 'append', sync: false })
+    queue.ended('done', 251)
+    expect(queue.deadline).toBe(1250)
+    expect(queue.take(1250, 0)).toMatchObject({ sync: true })
+    queue.ended('done', 1251)
     expect(queue.deadline).toBe(NEVER)
   })
 
@@ -109,7 +110,7 @@ describe('the file is replaced', () => {
     for (let version = 1; version <= 200; version++) {
       const one = { ...write(version, 65_000), key: 'same' }
       queue.give([one], version)
-      const job = queue.take(version + 10, 0)
+      const job = queue.take(version + 250, 0)
       if (job?.kind === 'replace') {
         replaced++
         expect([countOf(job.bytes), job.bytes.length < 70_000]).toEqual([1, true])
@@ -125,7 +126,7 @@ describe('the file is replaced', () => {
     const jobs: string[] = []
     for (let version = 1; version <= 220; version++) {
       queue.give([write(version, 65_000)], version)
-      jobs.push(queue.take(version + 10, 0)?.kind ?? 'none')
+      jobs.push(queue.take(version + 250, 0)?.kind ?? 'none')
       queue.ended('done', version)
     }
     // First at 4 MiB, which are 65 keys, and then after 130 more.
@@ -139,6 +140,7 @@ describe('a disk that fails', () => {
   test('is tried again with the whole file, at growing intervals', () => {
     const queue = queueOf('fsync')
     queue.give([write(1)], 0)
+    queue.hurry()
     queue.take(10, 0)
     queue.ended('failed', 10)
     expect([queue.isFailing, queue.deadline]).toEqual([true, 1010])
@@ -160,14 +162,15 @@ describe('a disk that fails', () => {
   test('loses no records that arrive while the file is replaced', () => {
     const queue = queueOf('fsync')
     queue.give([write(1)], 0)
+    queue.hurry()
     queue.take(10, 0)
     queue.ended('failed', 10)
     queue.take(1010, 0)
     queue.give([write(2)], 1011)
     queue.ended('done', 1015)
     expect(queue.safe).toBe(1)
-    expect(queue.take(1021, 0)).toMatchObject({ kind: 'append' })
-    queue.ended('done', 1022)
+    expect(queue.take(1261, 0)).toMatchObject({ kind: 'append' })
+    queue.ended('done', 1262)
     expect(queue.safe).toBe(2)
   })
 })

@@ -4,13 +4,11 @@
 // Invariant: a caller gets a flush that begins after its call. While one is overdue, or the last one has failed, `prompt`
 // does not wait. So a slow store costs a busy member one second, and not one for each call.
 
-import { HearsayError, type Millis } from '../../../core/index.ts'
+import { GROUP_MS, HearsayError, type Millis } from '../../../core/index.ts'
 import { waitAtMost } from '../../base/async/waiting.ts'
 import type { Clock } from '../../base/clock.ts'
 import { Deadline } from '../../base/deadline.ts'
 
-/** Changes that no caller waits for are collected for this time: at their member, and again at the writer of a database. */
-export const GROUP_MS = 250
 const PATIENCE_MS = 1000
 const RETRY_MS = 1000
 const SETTLED = Promise.resolve()
@@ -91,6 +89,7 @@ export class Flushes {
     const done = new Promise<void>((resolve) => (settle = resolve))
     done.catch(() => {})
     const [nowMs, pauseMs] = [this.#clock.now(), this.#isFailing ? RETRY_MS : GROUP_MS]
+    // The writer of a database collects changes once more.
     this.#next = { isUrgent: false, overdueMs: nowMs + 2 * GROUP_MS + PATIENCE_MS, done, settle }
     this.#isPausing = true
     this.#pause.by(nowMs + pauseMs)

@@ -15,7 +15,8 @@ import {
   type WriteQueueOptions,
 } from '../../../core/index.ts'
 import type { Logger } from '../../api/node-api.ts'
-import type { Alarm, Clock } from '../../base/clock.ts'
+import type { Clock } from '../../base/clock.ts'
+import { Deadline, NEVER } from '../../base/deadline.ts'
 import { codeOf, messageOf } from '../../base/thrown.ts'
 import { type Disk, diskAdvice, HANGING } from './disk.ts'
 
@@ -49,11 +50,11 @@ export class Persistence {
   failureCode: string | undefined
   readonly #parts: PersistenceParts
   readonly #queue: WriteQueue
-  readonly #alarm: Alarm
-  readonly #hangingAlarm: Alarm
+  /** For the next job, and for one that hangs. It is never postponed, so jobs in a row share one timer. */
+  readonly #alarm: Deadline
   /** Ends the wait of `close`. */
   readonly #givenUp = Promise.withResolvers<void>()
-  #alarmAtMs = Number.POSITIVE_INFINITY
+  #hangsAtMs = NEVER
   #isHeld: boolean
   #ofNextJob: Waiters | undefined
   #ofRunningJob: Waiters | undefined
@@ -68,15 +69,7 @@ export class Persistence {
     this.#parts = parts
     this.#isHeld = parts.isHeld ?? false
     this.#queue = new WriteQueue(parts)
-    this.#alarm = parts.clock.alarm(() => {
-      this.#alarmAtMs = Number.POSITIVE_INFINITY
-      this.#runDue(this.#parts.clock.now())
-    })
-    this.#hangingAlarm = parts.clock.alarm(() => {
-      const cause = new Error(`the disk has not answered for ${HANGING_MS / 1000} s`)
-      this.#reportFailure(cause, HANGING)
-      if (this.#isClosed) this.#givenUp.resolve()
-    })
+    this.#alarm = new Deadline(parts.clock, () => this.#ring())
   }
 
   /** Takes records, in order. */
@@ -116,18 +109,24 @@ export class Persistence {
   async close(): Promise<HearsayError | undefined> {
     if (this.#isClosed) return undefined
     this.#isClosed = true
-    this.#alarm.clear()
     if (this.failureCode === HANGING && this.#running !== undefined) this.#givenUp.resolve()
-    await Promise.race([this.#finish(), this.#givenUp.promise])
+    await Promise.race([this.#finish(), this.#givenUp.promise]).finally(() => this.#alarm.stop())
     return this.#failure
   }
 
   async #finish(): Promise<void> {
     await this.#running
-    if (this.#queue.deadline < Number.POSITIVE_INFINITY) this.#runDue(Number.POSITIVE_INFINITY)
-    await this.#running
-    this.#hangingAlarm.set(this.#parts.clock.now() + HANGING_MS)
-    await this.#parts.disk.close().finally(() => this.#hangingAlarm.clear())
+    const mayRetry = !this.#queue.isFailing
+    await this.#runRest()
+    // The last append may find its file deleted. A new one then gets all records.
+    if (mayRetry && this.#queue.isFailing) await this.#runRest()
+    this.#watch()
+    await this.#parts.disk.close()
+  }
+
+  #runRest(): Promise<void> | undefined {
+    if (this.#queue.deadline < NEVER) this.#runDue(NEVER)
+    return this.#running
   }
 
   #hurry(): void {
@@ -137,21 +136,33 @@ export class Persistence {
   }
 
   #rearm(): void {
-    const isIdle = this.#running === undefined && !this.#isHeld
-    const deadline = isIdle ? this.#queue.deadline : Number.POSITIVE_INFINITY
-    if (this.#isClosed || deadline === this.#alarmAtMs) return
-    this.#alarmAtMs = deadline
-    if (deadline === Number.POSITIVE_INFINITY) this.#alarm.clear()
-    else this.#alarm.set(deadline)
+    const isIdle = this.#running === undefined && !this.#isHeld && !this.#isClosed
+    this.#alarm.by(isIdle ? this.#queue.deadline : this.#hangsAtMs)
+  }
+
+  #ring(): void {
+    const nowMs = this.#parts.clock.now()
+    if (nowMs >= this.#hangsAtMs) {
+      this.#hangsAtMs = NEVER
+      const cause = new Error(`the disk has not answered for ${HANGING_MS / 1000} s`)
+      this.#reportFailure(cause, HANGING)
+      if (this.#isClosed) this.#givenUp.resolve()
+    }
+    if (!this.#isClosed) this.#runDue(nowMs)
+    this.#rearm()
+  }
+
+  #watch(): void {
+    this.#hangsAtMs = this.#parts.clock.now() + HANGING_MS
+    this.#alarm.by(this.#hangsAtMs)
   }
 
   #runDue(now: Millis): void {
-    if (this.#running !== undefined || this.#isHeld) return
-    if (now < this.#queue.deadline) return this.#rearm()
-    this.#hangingAlarm.set(this.#parts.clock.now() + HANGING_MS)
+    if (this.#running !== undefined || this.#isHeld || now < this.#queue.deadline) return
+    this.#watch()
     this.#running = this.#runJob(now).then(() => {
       this.#running = undefined
-      this.#hangingAlarm.clear()
+      this.#hangsAtMs = NEVER
       this.#hurry()
       this.#rearm()
     })

@@ -6,7 +6,6 @@
 import type { HearsayError } from '../../../core/index.ts'
 import { waitAtMost } from '../../base/async/waiting.ts'
 import { Deadline } from '../../base/deadline.ts'
-import { GROUP_MS } from './flushes.ts'
 import { type DiskCounts, Persistence } from './persistence.ts'
 import { type StorageParts, sharedBook } from './storage.ts'
 import type { StoreDisk } from './store-disk.ts'
@@ -38,7 +37,7 @@ export class StoreLog {
     this.#disk = disk
     this.#persistence = new Persistence({
       ...{ clock, counts, disk, logger, path: 'state.store', book: sharedBook(parts) },
-      ...{ durability: 'fsync', fileBytes: undefined, groupMs: GROUP_MS },
+      ...{ durability: 'fsync', fileBytes: undefined },
       retryMs: () => disk.retryMs,
     })
     this.#nextReview = new Deadline(clock, () => void this.#review())

@@ -8,6 +8,7 @@
 import { backOffMs } from '../../../core/base/back-off.ts'
 import {
   type Durability,
+  GROUP_MS,
   HearsayError,
   type KeptRecord,
   MARK,
@@ -22,7 +23,7 @@ import { messageOf } from '../../base/thrown.ts'
 import { warnEachMinute } from '../../base/warning-limit.ts'
 import type { DiskReport } from '../../reports/activity/sources.ts'
 import { diskAdvice, STORE_FAILED } from './disk.ts'
-import { Flushes, GROUP_MS } from './flushes.ts'
+import { Flushes } from './flushes.ts'
 import { OtherSide } from './other-side.ts'
 import { countersOf, noCounts, type Storage, type StorageParts, type Voters } from './storage.ts'
 import { refusalOf, StoreCalls, type StoreCallsParts } from './store-calls.ts'

@@ -7,6 +7,7 @@ import {
   type DiskJob,
   type Durability,
   FileContents,
+  GROUP_MS,
   HearsayError,
   type KeptRecord,
 } from '../../../../src/core/index.ts'
@@ -87,13 +88,13 @@ describe('with fsync', () => {
     const { clock, disk, persistence, standing } = setUp('fsync')
     persistence.keep([write(1)])
     const first = await standing(persistence.settled())
-    clock.run(10)
+    clock.run(GROUP_MS)
     persistence.keep([write(2)])
     const second = await standing(persistence.settled())
     expect([first(), second(), disk.jobs.length]).toEqual(['waiting', 'waiting', 1])
     await disk.end()
     expect([first(), second()]).toEqual(['kept', 'waiting'])
-    clock.run(10)
+    clock.run(GROUP_MS)
     await disk.end()
     expect([second(), disk.jobs.map(({ kind }) => kind)]).toEqual(['kept', ['append', 'append']])
   })
@@ -102,7 +103,7 @@ describe('with fsync', () => {
     const { clock, disk, persistence, lines, standing } = setUp('fsync')
     persistence.keep([write(1)])
     const first = await standing(persistence.settled())
-    clock.run(10)
+    clock.run(GROUP_MS)
     await disk.end(new Error('ENOSPC: no space left on device, write'))
     expect(first()).toBe('HEARSAY_DISK_FAILED')
     expect(lines).toEqual([expect.stringMatching(/^error .*no space left.*tries again/)])
@@ -115,7 +116,7 @@ describe('with fsync', () => {
     const { clock, disk, persistence, lines, standing } = setUp('fsync')
     persistence.keep([write(1)])
     persistence.settled()?.catch(() => {})
-    clock.run(10)
+    clock.run(GROUP_MS)
     await disk.end(new Error('EIO'))
     clock.run(1000)
     expect(disk.jobs.at(-1)?.kind).toBe('replace')
@@ -123,7 +124,7 @@ describe('with fsync', () => {
     expect(lines.at(-1)).toBe('info our state is kept on disk again')
     persistence.keep([write(2)])
     const second = await standing(persistence.settled())
-    clock.run(10)
+    clock.run(GROUP_MS)
     await disk.end()
     expect([second(), persistence.counters().disk_failing]).toEqual(['kept', 0])
   })
@@ -139,11 +140,21 @@ describe('without fsync', () => {
     expect(first()).toBe('kept')
   })
 
+  test('copies that nobody awaits share one append', async () => {
+    const { clock, disk, persistence } = setUp('async')
+    for (let version = 1; version <= 50; version++) {
+      persistence.keep([write(version)])
+      clock.run(GROUP_MS / 50)
+      await disk.end()
+    }
+    expect(disk.jobs).toMatchObject([{ kind: 'append', sync: false }])
+  })
+
   test('nobody waits, and a disk that fails is only told of', async () => {
     const { clock, disk, persistence, lines, standing } = setUp('async')
     persistence.keep([write(1)])
     expect((await standing(persistence.settled()))()).toBe('kept')
-    clock.run(10)
+    clock.run(GROUP_MS)
     await disk.end(new Error('EIO'))
     persistence.keep([write(2)])
     expect((await standing(persistence.settled()))()).toBe('kept')
@@ -156,7 +167,7 @@ describe('a disk that does not answer', () => {
     const { clock, disk, persistence, lines, standing } = setUp('fsync')
     persistence.keep([write(1)])
     const first = await standing(persistence.settled())
-    clock.run(30_010)
+    clock.run(30_000)
     persistence.keep([write(2)])
     const second = await standing(persistence.settled())
     expect([first(), second()]).toEqual(['HEARSAY_DISK_FAILED', 'HEARSAY_DISK_FAILED'])
@@ -164,7 +175,7 @@ describe('a disk that does not answer', () => {
     expect(persistence.counters().disk_failing).toBe(1)
     await disk.end()
     const third = await standing(persistence.settled())
-    clock.run(10)
+    clock.run(GROUP_MS)
     await disk.end()
     clock.run(60_000)
     expect([third(), persistence.counters().disk_failing]).toEqual(['kept', 0])
@@ -173,13 +184,13 @@ describe('a disk that does not answer', () => {
   test('does not make the writes of a key pile up in memory', async () => {
     const { clock, disk, persistence } = setUp('async')
     persistence.keep([write(1)])
-    clock.run(10)
+    clock.run(GROUP_MS)
     const before = await bufferBytes()
     const value = new Uint8Array(50_000)
     for (let version = 2; version < 600; version++) persistence.keep([write(version, value)])
     expect((await bufferBytes()) - before).toBeLessThan(10_000_000)
     await disk.end()
-    clock.run(10)
+    clock.run(GROUP_MS)
     expect(disk.jobs.at(-1)?.kind).toBe('replace')
   })
 })
@@ -229,10 +240,21 @@ describe('the end', () => {
     expect([last(), disk.isClosed, disk.jobs.length]).toEqual(['kept', true, 1])
   })
 
+  test('writes a new file if the last append finds its file deleted', async () => {
+    const { disk, persistence } = setUp('async')
+    persistence.keep([write(1)])
+    const closing = persistence.close()
+    await turns()
+    await disk.end(new Error('ENOENT'))
+    await disk.end()
+    expect(await closing).toBeUndefined()
+    expect(disk.jobs).toMatchObject([{ kind: 'append', sync: true }, { kind: 'replace' }])
+  })
+
   test('waits for the job at work, then writes what came meanwhile', async () => {
     const { clock, disk, persistence, standing } = setUp('fsync')
     persistence.keep([write(1)])
-    clock.run(10)
+    clock.run(GROUP_MS)
     persistence.keep([write(2)])
     const last = await standing(persistence.settled())
     const closing = persistence.close()
@@ -246,7 +268,7 @@ describe('the end', () => {
 test.each([0, 40_000])('a close that comes %i ms after the disk began to hang ends', async (ms) => {
   const { clock, disk, persistence } = setUp('async', () => false)
   persistence.keep([write(1)])
-  clock.run(10 + ms)
+  clock.run(GROUP_MS + ms)
   const closed = persistence.close()
   clock.run(Math.max(0, 30_000 - ms))
   expect(await closed).toMatchObject({ message: expect.stringContaining('has not answered') })
