@@ -17,6 +17,7 @@ import {
   updateCounted,
 } from './counted-members.ts'
 import { beatTick, receiveBeats } from './heartbeats.ts'
+import { isBeforeProbe, moveToProbe } from './idling.ts'
 import { leaseTick, receiveLeases, reportLeasesTo, reportNewAges } from './lease-reports.ts'
 import { fetchMarked } from './marks.ts'
 import { collectTombstones, expireKeys } from './own-keys.ts'
@@ -48,7 +49,9 @@ export const stateTimers: Readonly<Record<StateTask, (parts: PullParts<Uses>) =>
   'pass-on': passToNeighbours,
   want: askForMissing,
   sync(parts) {
+    if (isBeforeProbe(parts)) return expectTask(parts, 'sync', parts.now)
     const partner = syncTick(parts)
+    moveToProbe(parts, 'sync')
     if (partner !== undefined) {
       compareWith(parts, partner)
       sendContent(parts, partner)
@@ -74,6 +77,7 @@ export const stateTimers: Readonly<Record<StateTask, (parts: PullParts<Uses>) =>
     updateDormant(parts)
     if (parts.state.store.size === 0 && !isDeploying) return
     expectTask(parts, 'forget', parts.now + (isDone ? forgetPauseMs(parts) : NEXT_SLICE_MS))
+    moveToProbe(parts, 'forget')
   },
   handover: ({ state }) => state.handover?.check(),
   overload: endOverload,

@@ -38,7 +38,7 @@ interface KernelFacts extends Pick<StateParts, 'config' | 'now' | 'started' | 'w
   readonly joinFlood: Some<'joinFlood', 'isSpreading' | 'isUnderWay' | 'treeUntilMs'>
   readonly membership: Some<'membership', 'leaving'>
   readonly seeds: Some<'seeds', 'areConfigured' | 'targets' | 'wereSought'>
-  readonly outbox: Some<'outbox', 'limit' | 'messageBytesMax'>
+  readonly outbox: Some<'outbox', 'addressee' | 'limit' | 'messageBytesMax'>
 }
 
 /** For a function that decides. It cannot send, set a timer or emit an event. */
