@@ -41,9 +41,13 @@ export function claimOf(run: number, token: number, stage: Stage, untilMs: numbe
 const textByTerm = new Map<Term | undefined, string>([[undefined, 'no term']])
 
 export function termText(term: Term | undefined): string {
-  if (term !== undefined && !textByTerm.has(term))
-    textByTerm.set(term, `${epochOf(term.id)}{${term.seats.map(({ name }) => name).join('')}}`)
-  return textByTerm.get(term) as string
+  return textByTerm.getOrInsertComputed(term, () => describe(term as Term))
+}
+
+/** As `2{ab}`, or as `2{ab, tie 1 of 0}` with a witness. */
+export function describe({ id, origin, seats, tie }: Term): string {
+  const row = `${tie === undefined ? '' : `, tie ${tie}`}${origin === id ? '' : ` of ${epochOf(origin)}`}`
+  return `${epochOf(id)}{${seats.map(({ name }) => name).join('')}${row}}`
 }
 
 const claimText = ({ run, stage, untilMs }: Claim) => `${run} ${stage} ${untilMs}`

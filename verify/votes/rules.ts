@@ -1,5 +1,6 @@
 // The decisions that the model leaves to a rule: the production functions, and faulty variants that the search must reject.
 
+import type { RankedRow } from '../../src/host/api/store-api.ts'
 import {
   type Acceptor,
   hasConsent,
@@ -10,18 +11,28 @@ import {
   judgeRollCall,
   type RollCallFacts,
 } from '../../src/host/coordination/council/roll-call-rule.ts'
-import { isQuorum, type Seat, type Term } from '../../src/host/coordination/council/term.ts'
+import {
+  isQuorum,
+  type Seat,
+  type Term,
+} from '../../src/host/coordination/council/term.ts'
+import { winnerIn } from '../../src/host/coordination/council/witness.ts'
 import type { Claim, Claims } from '../../src/host/coordination/leases/protocol/claims.ts'
 import type { ScenarioName } from './scenarios.ts'
 
 type Has = (seat: Seat) => boolean
+type WinnerOf = (term: Term) => string | undefined
 
 /** `released`: the run had won. `withdrawn`: it had not. `exited`: its process has ended. */
 export type End = 'released' | 'withdrawn' | 'exited'
 
 export interface Rule {
   isQuorum(term: Term, has: Has): boolean
-  hasConsent(standings: readonly Standing[], has: Has, hasEnded: Has): boolean
+  hasConsent(standings: readonly Standing[], has: Has, hasEnded: Has, winnerOf: WinnerOf): boolean
+  /** The row that the store has after an offer. The tests of each store hold it to this rule. */
+  settle(kept: RankedRow | undefined, offer: RankedRow): RankedRow
+  /** The winner that a seat reads from the answer to its offer. */
+  winnerIn(row: RankedRow, offer: RankedRow): string
   passesRollCall(facts: RollCallFacts): boolean
   accept(acceptor: Acceptor, next: Term): boolean
   /** The attempts that a promise reports. */
@@ -41,7 +52,9 @@ const ROWS_MAX = 10
 
 export const PRODUCTION: Rule = {
   isQuorum,
-  hasConsent: (standings, has) => hasConsent(standings, has),
+  hasConsent: (standings, has, _, winnerOf) => hasConsent(standings, has, winnerOf),
+  settle: (kept, offer) => (kept === undefined || offer.rank > kept.rank ? offer : kept),
+  winnerIn: (row, { rank }) => winnerIn(row, rank),
   passesRollCall: (facts) => judgeRollCall(facts) === undefined,
   accept: (acceptor, next) => acceptor.accept(next),
   attemptsOf: ({ attempts }) => attempts,
@@ -105,6 +118,35 @@ export const PLANTS: Readonly<Record<string, Plant>> = {
     shownBy: 'fixed seeds',
     passesRollCall: ({ seeds, ...facts }) =>
       PRODUCTION.passesRollCall({ ...facts, seeds: seeds && { ...seeds, silent: [] } }),
+  },
+  'the first seat grants alone beside a witness': {
+    shownBy: 'ties',
+    seats: 2,
+    isQuorum: ({ seats }, has) => isQuorum({ seats, tie: undefined }, has),
+  },
+  'the first seat changes the term without the store': {
+    shownBy: 'ties',
+    seats: 2,
+    hasConsent: (standings, has, _, winnerOf) =>
+      hasConsent(standings, has, (term) => winnerOf(term) ?? term.seats[0]?.process),
+  },
+  'any answer of the store counts as a win': {
+    shownBy: 'ties',
+    seats: 2,
+    winnerIn: (_, { text }) => text,
+  },
+  'the store loses a row, as in a failover': {
+    shownBy: 'ties',
+    seats: 2,
+    settle: (_, offer) => offer,
+  },
+  'the winner of a later tie counts for an earlier one': {
+    shownBy: 'ties in a row',
+    winnerIn: ({ text }) => text,
+  },
+  'an offer for an earlier tie replaces the row': {
+    shownBy: 'ties in a row',
+    settle: (kept, offer) => (kept?.rank === offer.rank ? kept : offer),
   },
   'claims are not copied': { shownBy: 'locks', copiesOf: () => [] },
   'finished keys are not copied': { shownBy: 'jobs', copiesOf: (claims, now) => claims.open(now) },

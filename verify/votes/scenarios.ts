@@ -9,6 +9,8 @@ export interface Scenario {
   /** The numbers of seats with which it begins; 0 is a cold start. */
   readonly starts: readonly number[]
   readonly seeds: 'name' | 'fixed'
+  /** Terms of two or four seats may have the store as their witness. The first term has it. */
+  readonly hasStore?: boolean
   /** The token of each run. Runs begin in any order, so their clocks may be wrong in any way. */
   readonly tokens: readonly number[]
   readonly runsEnd: readonly ('release' | 'finish' | 'withdraw')[]
@@ -24,6 +26,7 @@ export function scenariosOf(members: number, changes: number) {
   const idle = { ends: 0, seeds: 'name', tokens: [], runsEnd: [], ticks: 0 } as const
   const terms: Scenario = { ...idle, members, changes, starts }
   const runs: Scenario = { ...terms, changes: changes - 1, tokens: [1, 2], runsEnd: ['release'] }
+  const ties: Scenario = { ...terms, hasStore: true }
   return {
     terms,
     'roll calls': { ...terms, ends: members - 1, starts: [0, ...starts] },
@@ -51,6 +54,14 @@ export function scenariosOf(members: number, changes: number) {
       runsEnd: ['release', 'withdraw'],
       ticks: 2,
     },
+    ties,
+    'ties in a row': { ...ties, members: 2, changes: 3, starts: [1, 2] },
+    'ties and roll calls': {
+      ...ties,
+      ends: members - 1,
+      starts: starts.filter((seats) => seats % 2 === 0),
+    },
+    'locks in a tie': { ...runs, members: 2, changes: 2, starts: [2], hasStore: true },
     renewals: { ...runs, starts: [members], runsEnd: [], ticks: 2 },
   } satisfies Record<string, Scenario>
 }

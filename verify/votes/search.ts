@@ -5,6 +5,7 @@ import type { Rule } from './rules.ts'
 import { runSteps } from './run-steps.ts'
 import type { Scenario } from './scenarios.ts'
 import { termSteps } from './term-steps.ts'
+import { tieSteps } from './tie-steps.ts'
 import { keyOf, Model, type Visit } from './world.ts'
 
 export interface Result {
@@ -29,6 +30,7 @@ export function search(rule: Rule, scenario: Scenario): Result {
     else if (isNew) {
       states++
       termSteps(model, world, visit)
+      tieSteps(model, world, visit)
       runSteps(model, world, visit)
     }
     path.pop()

@@ -11,6 +11,7 @@ import type { RollCallFacts } from '../../src/host/coordination/council/roll-cal
 import { epochOf, type Term } from '../../src/host/coordination/council/term.ts'
 import { type Member, termText } from './member.ts'
 import { endRun } from './run-steps.ts'
+import { winnerAmong } from './tie-steps.ts'
 import {
   among,
   bit,
@@ -19,23 +20,26 @@ import {
   nameOf,
   type Proposal,
   placeOf,
+  type Store,
   type Unique,
   type Visit,
   type World,
 } from './world.ts'
 
-/** What follows from a proposal is the same in all worlds, so it is computed once. */
-const readyByProposal = new WeakMap<Proposal, readonly Proposal[]>()
+/** What follows from a proposal is the same in all worlds with one store, so it is computed once. */
+const readyByProposal = new WeakMap<Proposal, (readonly Proposal[])[]>()
 const acceptedByProposal = new WeakMap<Proposal, Unique<Proposal>[]>()
+const newList = () => []
 
 export function termSteps(model: Model, world: World, visit: Visit): void {
   for (const [ballot, proposal] of world.proposals.entries()) {
     if (proposal === undefined) begin(model, world, ballot, visit)
     else if (proposal.next === undefined) promises(model, world, ballot, visit)
     if (proposal === undefined || proposal.isChosen) continue
-    if (!readyByProposal.has(proposal))
-      readyByProposal.set(proposal, readyToAccept(model, proposal))
-    for (const one of readyByProposal.get(proposal) ?? []) accepts(model, world, one, visit)
+    const known = readyByProposal.getOrInsertComputed(proposal, newList)
+    const ready = known[world.store.id] ?? readyToAccept(model, proposal, world.store)
+    known[world.store.id] = ready
+    for (const one of ready) accepts(model, world, one, visit)
   }
 }
 
@@ -58,7 +62,7 @@ function endMember(model: Model, world: World, at: number): World {
 }
 
 function promises(model: Model, world: World, ballot: number, visit: Visit): void {
-  const { id } = model.ballots[ballot] as Model['ballots'][number]
+  const id = model.ballots[ballot] as string
   const before = world.proposals[ballot]
   for (const [at, member] of world.members.entries())
     for (const informed of member?.informedOf(world.chosen) ?? []) {
@@ -85,15 +89,20 @@ function promise({ rule }: Model, { runs }: World, at: number, member: Member | 
 }
 
 /** The proposal in its accept phase. Before the first accept, one for each term that its promises allow. */
-function readyToAccept(model: Model, proposal: Proposal): readonly Proposal[] {
+function readyToAccept(model: Model, proposal: Proposal, store: Store): readonly Proposal[] {
   if (proposal.next !== undefined) return [proposal]
-  const { agreed, ballot, ended, standings } = proposal
+  const { agreed } = proposal
   const { rule } = model
-  const hasQuorum = rule.hasConsent(standings, among(agreed), among(ended))
+  const hasQuorum = hasConsent(model, proposal, store)
   if (!hasQuorum && !rollCallsOf(model, proposal).some(rule.passesRollCall)) return []
-  return (model.ballots[ballot]?.terms ?? [])
+  return model
+    .termsOf(proposal, !hasQuorum)
     .filter((next) => rule.isQuorum(next, among(agreed)))
     .map((next) => ({ ...proposal, agreed: 0, next, roll: hasQuorum ? 0 : agreed }))
+}
+
+function hasConsent({ rule }: Model, { agreed, ended, standings }: Proposal, store: Store) {
+  return rule.hasConsent(standings, among(agreed), among(ended), winnerAmong(store, agreed))
 }
 
 /**
@@ -136,7 +145,7 @@ function accepts(model: Model, world: World, before: Proposal, visit: Visit): vo
     const pushed = next.seats.some((seat) => placeOf(seat) === at) ? promised.pull(table) : promised
     const after = (rule.inheritsTokens ? pushed.raise(table.token) : pushed).accept(next)
     if (after === undefined) continue
-    const proposal = acceptedBy(model, before, at)
+    const proposal = acceptedBy(model, before, at, world.store)
     const { isChosen } = proposal
     const members = world.members.with(at, after)
     const accepted = { ...world, members, proposals: world.proposals.with(before.ballot, proposal) }
@@ -147,18 +156,16 @@ function accepts(model: Model, world: World, before: Proposal, visit: Visit): vo
   }
 }
 
-function acceptedBy(model: Model, before: Proposal, at: number): Unique<Proposal> {
-  const known = acceptedByProposal.get(before) ?? []
-  if (known[at] !== undefined) return known[at]
-  const { ended, next, roll, standings } = before
+function acceptedBy(model: Model, before: Proposal, at: number, store: Unique<Store>) {
+  const known = acceptedByProposal.getOrInsertComputed(before, newList)
+  const place = store.id * model.scenario.members + at
+  if (known[place] !== undefined) return known[place]
+  const { next, roll } = before
   const agreed = before.agreed | bit(at)
-  const consents = roll
-    ? (agreed & roll) === roll
-    : model.rule.hasConsent(standings, among(agreed), among(ended))
+  const consents = roll ? (agreed & roll) === roll : hasConsent(model, { ...before, agreed }, store)
   const isChosen = consents && model.rule.isQuorum(next as Term, among(agreed))
-  known[at] = model.proposal({ ...before, agreed, isChosen })
-  acceptedByProposal.set(before, known)
-  return known[at]
+  known[place] = model.proposal({ ...before, agreed, isChosen })
+  return known[place]
 }
 
 /**

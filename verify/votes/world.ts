@@ -1,9 +1,10 @@
-// The state of the model: members, proposals and runs. A set of members is a number with one bit for each.
+// The state of the model: members, proposals, runs and the store. A set of members is a number with one bit for each.
 
-import type { Standing } from '../../src/host/coordination/council/acceptor.ts'
+import type { RankedRow } from '../../src/host/api/store-api.ts'
+import { openTerms, type Standing, tieFor } from '../../src/host/coordination/council/acceptor.ts'
 import { idOf, type Seat, type Term } from '../../src/host/coordination/council/term.ts'
 import type { Claim } from '../../src/host/coordination/leases/protocol/claims.ts'
-import { claimOf, Member, termText } from './member.ts'
+import { claimOf, describe, Member, termText } from './member.ts'
 import type { Rule } from './rules.ts'
 import type { Scenario } from './scenarios.ts'
 
@@ -39,6 +40,13 @@ export interface Run {
   readonly isRemembered: boolean
 }
 
+export interface Store {
+  /** By the origin of their terms. */
+  readonly rows: Readonly<Record<string, RankedRow>>
+  /** Each winner that it has named for a tie. */
+  readonly wins: readonly string[]
+}
+
 /** The one object for all parts that are equal. */
 export type Unique<T> = T & { readonly id: number }
 
@@ -47,6 +55,7 @@ export interface World {
   readonly members: readonly (Member | undefined)[]
   readonly proposals: readonly (Unique<Proposal> | undefined)[]
   readonly runs: readonly Unique<Run>[]
+  readonly store: Unique<Store>
   /** The terms that have been chosen, in the order of their ids. */
   readonly chosen: readonly Term[]
   readonly now: number
@@ -73,8 +82,10 @@ export class Model {
   readonly rule: Rule
   readonly scenario: Scenario
   readonly fresh: Member
-  /** For each proposal: its id, and all terms that it may propose. */
-  readonly ballots: readonly { readonly id: string; readonly terms: readonly Term[] }[]
+  /** The id of each proposal. */
+  readonly ballots: readonly string[]
+  readonly #terms = new Map<string, Term>()
+  readonly #stores = new Map<string, Unique<Store>>()
   readonly #claims = new Map<string, Claim>()
   readonly #proposals = new Map<string, Unique<Proposal>>()
   readonly #runs = new Map<string, Unique<Run>>()
@@ -83,10 +94,25 @@ export class Model {
     this.rule = rule
     this.scenario = scenario
     this.fresh = new Member(rule)
-    this.ballots = Array.from({ length: scenario.changes }, (_, at) => {
-      const id = idOf(at + 1, 'proposer')
-      return { id, terms: seatingsOf(scenario.members).map((seats) => termOf(id, seats)) }
+    this.ballots = Array.from({ length: scenario.changes }, (_, at) => idOf(at + 1, 'proposer'))
+  }
+
+  /** All terms that a proposal may propose. Their origin matters only beside a store. */
+  termsOf({ ballot, standings }: Proposal, isRollCall: boolean): readonly Term[] {
+    const { hasStore, members } = this.scenario
+    const id = this.ballots[ballot] as string
+    const origin = hasStore && !isRollCall ? (openTerms(standings)[0] as Term).origin : id
+    const terms = seatingsOf(members).flatMap((places) => {
+      const term = { ...termOf(id, places), origin }
+      const isSorted = places.every((place, at) => place >= (places[at - 1] ?? 0))
+      if (!hasStore || places.length % 2 === 1 || !isSorted) return [term]
+      return [term, { ...termOf(id, places), origin, tie: tieFor(term, standings) }]
     })
+    return terms.map((term) => this.#terms.getOrInsert(describe(term), term))
+  }
+
+  store(store: Store): Unique<Store> {
+    return unique(this.#stores, JSON.stringify(store), store)
   }
 
   claim(run: number, stage: Claim['stage'], untilMs: number): Claim {
@@ -106,11 +132,14 @@ export class Model {
 
   /** Members are interchangeable, so the first term has the first ones as seats. All members know it. */
   *firstWorlds(): Iterable<[World, string]> {
-    const { ends, members, starts, tokens } = this.scenario
+    const { ends, hasStore, members, starts, tokens } = this.scenario
     const places = Array.from({ length: members }, (_, at) => at)
-    const terms = starts.map((seats) =>
-      seats === 0 ? undefined : termOf(idOf(0, 'founder'), places.slice(0, seats)),
-    )
+    const terms = starts.map((seats) => {
+      const tie = hasStore && seats % 2 === 0 ? 0 : undefined
+      return seats === 0
+        ? undefined
+        : { ...termOf(idOf(0, 'founder'), places.slice(0, seats)), tie }
+    })
     const holders = ends > 0 && tokens.length > 0 ? places : [undefined]
     for (const term of terms)
       for (const holder of holders) {
@@ -125,6 +154,7 @@ export class Model {
           members: places.map(() => (term ? this.fresh.adopt(term) : this.fresh)),
           proposals: this.ballots.map(() => undefined),
           runs: tokens.map((_, at) => runOf(at + 1)),
+          store: this.store({ rows: {}, wins: [] }),
           chosen: term ? [term] : [],
           now: 0,
         }
@@ -135,8 +165,8 @@ export class Model {
 }
 
 /** Equal for worlds that began alike and have the same future. It has two characters for each part. */
-export function keyOf({ members, now, proposals, runs }: World): string {
-  const codes = [now]
+export function keyOf({ members, now, proposals, runs, store }: World): string {
+  const codes = [now, store.id]
   for (const parts of [members, proposals, runs])
     for (const part of parts) codes.push((part?.id ?? 0) >> 16, (part?.id ?? 0) & 0xffff)
   return String.fromCharCode(...codes)

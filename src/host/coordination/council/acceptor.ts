@@ -8,7 +8,7 @@
 // Invariant: a term is chosen only with the consent of the latest term that any promise reports, and of each later
 // attempt. An earlier proposer may have been cut off just after it had won, so its attempt counts as a term.
 
-import { isQuorum, isSameSeating, type Seat, type Term } from './term.ts'
+import { epochOf, isQuorum, isSameSeating, type Seat, type Term } from './term.ts'
 
 export const ATTEMPTS_MAX = 64
 
@@ -54,6 +54,13 @@ export class Acceptor implements Standing {
 function hasSameQuorums(one: Term, other: Term): boolean {
   const isSameRow = one.tie === other.tie && (one.tie === undefined || one.origin === other.origin)
   return isSameRow && isSameSeating(one.seats, other.seats)
+}
+
+/** The tie of a new term with a witness. Repeated attempts share theirs, so that each replaces the one before. */
+export function tieFor(next: Omit<Term, 'tie'>, standings: Iterable<Standing>): number {
+  const [, ...attempts] = openTerms(standings)
+  const isSame = (one: Term) => one.origin === next.origin && isSameSeating(one.seats, next.seats)
+  return attempts.find(isSame)?.tie ?? epochOf(next.id)
 }
 
 /** The terms that may be in force: the latest that was reported, and all later attempts. */

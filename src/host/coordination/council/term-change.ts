@@ -8,19 +8,10 @@
 // promises share a seat, which gave its vote before its promise.
 
 import { invariant } from '../../base/invariant.ts'
-import { openTerms } from './acceptor.ts'
+import { tieFor } from './acceptor.ts'
 import { type Answers, type Envoy, gather, isIn } from './envoy.ts'
 import type { Answer, Question } from './messages.ts'
-import {
-  epochOf,
-  idOf,
-  isQuorum,
-  isSameSeating,
-  type Seat,
-  type Term,
-  type Win,
-  withWireForm,
-} from './term.ts'
+import { epochOf, idOf, isQuorum, type Seat, type Term, type Win, withWireForm } from './term.ts'
 import type { Tokens } from './tokens.ts'
 
 export interface Proposal {
@@ -52,8 +43,9 @@ export async function changeTerm(
   const { envoy, tokens } = parts
   const { polled, consents, seats, won } = proposal
   const id = idOf(epochAfter(polled), parts.processId)
-  const tie = proposal.hasWitness ? tieOf(proposal, id) : undefined
-  const next = withWireForm({ id, origin: proposal.origin ?? id, seats, tie, won })
+  const origin = proposal.origin ?? id
+  const tie = proposal.hasWitness ? tieFor({ id, origin, seats }, polled.values()) : undefined
+  const next = withWireForm({ id, origin, seats, tie, won })
   invariant(tie === undefined || seats.length % 2 === 0, 'only an even term has a witness')
   /** Undefined unless enough members have completed the task. Without `standings`, their own answers name the terms. */
   const phase = async (task: Task, standings?: Answers) => {
@@ -85,13 +77,6 @@ export async function changeTerm(
   const question = { op: 'accept', next, token: tokens.highest } as const
   const accept: Task = async (name, answer) => (await push(name, answer)) && agreed(name, question)
   return (await phase(accept, promises)) && next
-}
-
-/** Repeated attempts share their tie, so that each replaces the one before. */
-function tieOf({ origin, polled, seats }: Proposal, id: string): number {
-  const [, ...attempts] = openTerms(polled.values())
-  const same = attempts.find((one) => one.origin === origin && isSameSeating(one.seats, seats))
-  return same?.tie ?? epochOf(id)
 }
 
 /** The first term of a lone process has the lowest epoch, so it yields to any council that it meets. */
