@@ -11,11 +11,7 @@ import {
   judgeRollCall,
   type RollCallFacts,
 } from '../../src/host/coordination/council/roll-call-rule.ts'
-import {
-  isQuorum,
-  type Seat,
-  type Term,
-} from '../../src/host/coordination/council/term.ts'
+import { isQuorum, type Seat, type Term } from '../../src/host/coordination/council/term.ts'
 import { winnerIn } from '../../src/host/coordination/council/witness.ts'
 import type { Claim, Claims } from '../../src/host/coordination/leases/protocol/claims.ts'
 import type { ScenarioName } from './scenarios.ts'

@@ -169,6 +169,7 @@ test('with fixed seeds, the removal of a lost seat works although its name has r
   await cluster.run(20_000)
   cluster.start('n1', undefined, { newAddress: true })
   expect(await lockAt(cluster, 'n2', 60_000)).toContain('n1 (at 10.0.0.1:7946) fell silent')
+  expect(await lockAt(cluster, 'n1', 10_000)).toContain('because an earlier process named n1 (at')
   await cluster.complete(cluster.node('n2').remove('n1'))
   expect(await lockAt(cluster, 'n1', 5000)).toBe('ran')
 })

@@ -5,9 +5,10 @@
 //   accept    it records the proposed term as an attempt: a term that may have been chosen
 //   adopt     it learns that a term has been chosen, and drops the earlier attempts
 //
-// Invariant: a term is chosen only with the consent of the latest term that any promise reports, and of each later
-// attempt. An earlier proposer may have been cut off just after it had won, so its attempt counts as a term.
+// Invariant, which term-change.ts asserts: a term is chosen only with the consent of the latest term that any promise
+// reports, and of each later attempt. An earlier proposer may have been cut off just after it had won, so its attempt counts as a term.
 
+import { invariant } from '../../base/invariant.ts'
 import { epochOf, isQuorum, isSameSeating, type Seat, type Term } from './term.ts'
 
 export const ATTEMPTS_MAX = 64
@@ -38,6 +39,10 @@ export class Acceptor implements Standing {
     const others = this.attempts.filter((attempt) => !hasSameQuorums(attempt, next))
     if (next.id !== this.promised || others.length >= ATTEMPTS_MAX) return false
     if (this.isChanging) this.attempts = [...others, next]
+    invariant(
+      this.attempts.every(({ id }) => id > (this.term?.id ?? '') && id <= this.promised),
+      'each attempt of a member lies between its term and its promise',
+    )
     return true
   }
 

@@ -1,7 +1,7 @@
 // What the member table has shown about other processes: which live, which have ended, and which have fallen silent.
 // It sends nothing.
 //
-// Invariant: silence is never an end. A process has ended if it has left, if its port has refused a connection, or
+// Silence is never an end. A process has ended if it has left, if its port has refused a connection, or
 // if another process has taken its address. The table forgets that when a successor takes the name, so it is kept here.
 
 import { BoundedMap } from '../../../core/base/bounded-map.ts'

@@ -1,10 +1,11 @@
 // The council as one node sees it: its term, its state, and whether the votes of this node count. This file connects the
-// parts of the folder, follows the member table, and spreads each new term. docs/internals/locks.md has the argument.
+// parts of the folder, and passes changes of members and of the term to them. docs/internals/locks.md has the argument.
 //
 //   the rule, without clock or I/O      term.ts, acceptor.ts, seating.ts, roll-call-rule.ts, state.ts
-//   evidence about other processes      attendance.ts, contact.ts, listing.ts, release-check.ts, shared-store.ts
-//   choosing the next term              reviewer.ts (when), review.ts (whether), witness.ts, roll-call.ts, term-change.ts
-//   questions and answers               messages.ts, envoy.ts, responder.ts
+//   evidence about other processes      attendance.ts, contact.ts, listing.ts, fence.ts, release-check.ts, shared-store.ts
+//   choosing the next term              reviewer.ts (when), review.ts (by which right), next-seats.ts (who), term-change.ts (how)
+//   without a quorum                    late-seats.ts and witness.ts for a tie; roll-call.ts and dials.ts
+//   questions and answers               messages.ts, envoy.ts, responder.ts, spreader.ts
 
 import type { Change, MemberView, Millis } from '../../../core/index.ts'
 import type { StateStore } from '../../api/store-api.ts'
@@ -14,23 +15,18 @@ import { Acceptor } from './acceptor.ts'
 import { Contact } from './contact.ts'
 import { Envoy } from './envoy.ts'
 import { Fence } from './fence.ts'
+import { patienceMs } from './late-seats.ts'
 import { Listing, type ListingParts } from './listing.ts'
 import { type Answer, COUNCIL_REQUEST, type Question, readQuestion } from './messages.ts'
-import { isYoung } from './next-seats.ts'
 import { ReleaseCheck } from './release-check.ts'
 import { answer, type ResponderParts } from './responder.ts'
-import { registrarsOf, TIE_AFTER_MS } from './review.ts'
 import { Reviewer } from './reviewer.ts'
 import type { Obstacle } from './roll-call-rule.ts'
 import { SharedStore } from './shared-store.ts'
+import { Spreader } from './spreader.ts'
 import { type CouncilState, isApart, lacksVoters, type Reach, stateOf } from './state.ts'
 import type { Seat, Term } from './term.ts'
 import { Witness } from './witness.ts'
-
-/** A late seat that may belong to a script gets only this time, and any seat gets at least as much. */
-const TIE_AFTER_MS_MIN = 100
-/** A claim gives late seats this share of its time, so that a short lease outlasts the tie. */
-const TIE_AFTER_SHARE = 1 / 5
 
 type Given = 'allowsSplit' | 'attendance' | 'commands' | 'config' | 'host' | 'machine' | 'tokens'
 
@@ -50,11 +46,10 @@ export class Council {
   readonly #fence: Fence
   readonly #releases: ReleaseCheck
   readonly #reviewer: Reviewer
+  readonly #spreader: Spreader
   readonly #listeners: (() => void)[] = []
   readonly #stateListeners: ((state: CouncilState) => void)[] = []
   readonly #awaitingTerm = new Set<() => void>()
-  /** The members that have been sent the present term. */
-  readonly #informed = new Set<string>()
   #ownSeat: Seat | undefined
   #ranking: Rendezvous | undefined
   #hasRestoredClaims = false
@@ -68,31 +63,42 @@ export class Council {
     const { clock, processId, selfName } = host
     const [acceptor, startMs] = [this.#acceptor, clock.now()]
     const onNews = () => this.#followState()
-    const listing = new Listing({ ...given, clock })
+
     const envoy = new Envoy({
       ...{ host, acceptor, records: given.records },
       answer: (question) => answer(this.#parts, question),
       onAnswer: (name, one) => this.#noteAnswer(name, one),
     })
-    const ask = (name: string) => envoy.ask(name, { op: 'poll' })
-    const releases = new ReleaseCheck({ clock, selfName, ask, onChange: () => this.#changed() })
-    const onAnswer = () => this.#followWitness()
-    const witness = new Witness({ host, label: config.label, store, standing: acceptor, onAnswer })
-    const onStoreNews = () => this.#reviewer.memberChanged()
-    const sharedStore = new SharedStore({ host, attendance, envoy, witness, onNews: onStoreNews })
-    const mayStartAlone = () => clock.now() >= startMs + aloneAfterMs
-    const built = { acceptor, envoy, listing, releases, sharedStore, witness }
-    const parts = { ...given, ...built, mayStartAlone, processId, startMs }
-    this.#releases = releases
+    this.#spreader = new Spreader(host, envoy)
+
+    const listing = new Listing({ ...given, clock })
     this.#contact = new Contact({ host, attendance, onNews })
     this.#fence = new Fence({ host, attendance, listing, onNews, onMayEnd: () => this.doubt() })
+    this.#releases = new ReleaseCheck({
+      ...{ clock, selfName },
+      ask: (name) => envoy.ask(name, { op: 'poll' }),
+      onChange: () => this.#changed(),
+    })
+    const witness = new Witness({
+      ...{ host, store, label: config.label, standing: acceptor },
+      onAnswer: () => this.#followWitness(),
+    })
+    const sharedStore = new SharedStore({
+      ...{ host, attendance, envoy, witness },
+      onNews: () => this.#reviewer.memberChanged(),
+    })
+
+    const reviewParts = {
+      ...{ ...given, acceptor, envoy, listing, processId, sharedStore, witness },
+      releases: this.#releases,
+      mayStartAlone: () => clock.now() >= startMs + aloneAfterMs,
+    }
     this.#reviewer = new Reviewer({
-      ...{ ...parts, onNews, fence: this.#fence },
-      spread: () => this.#spread(),
+      ...{ ...reviewParts, onNews, fence: this.#fence, spreader: this.#spreader },
       onChosen: (term, polled) => this.#announce(term, polled),
     })
     this.#parts = {
-      ...{ ...parts, reviewer: this.#reviewer },
+      ...{ ...reviewParts, startMs, reviewer: this.#reviewer },
       isFenced: () => this.#isFenced,
       hasLostTie: () => this.#hasLostTie(this.#contact.reachOf(this.term)),
     }
@@ -131,12 +137,12 @@ export class Council {
 
   /** A loss counts only while the winner is silent. Otherwise its term is about to arrive. */
   #hasLostTie({ quorumElsewhere, silent }: Reach): boolean {
-    const { host, witness } = this.#parts
-    const { term } = this
-    if (quorumElsewhere === 'none' || term === undefined) return witness.isOverruled
-    const winner = witness.winnerOf(term) ?? (this.#lostTerm === term ? '' : host.processId)
-    const isHere = ({ name, process }: Seat) => process === winner && !silent.includes(name)
-    return witness.isOverruled || (winner !== host.processId && !term.seats.some(isHere))
+    const [{ witness }, { term }] = [this.#parts, this]
+    if (witness.isOverruled) return true
+    if (quorumElsewhere === 'none' || term === undefined) return false
+    const winner = witness.winnerOf(term)
+    if (winner === undefined) return this.#lostTerm === term
+    return !term.seats.some(({ name, process }) => process === winner && !silent.includes(name))
   }
 
   #followState(): void {
@@ -147,8 +153,9 @@ export class Council {
     this.#contact.watch(lacksVoters(state))
     for (const listener of this.#stateListeners) listener(state)
     if (!isApart(state) || state.kind === before.kind || this.#reviewer.state !== 'running') return
-    // The term of a member without a seat may be old, and the present seats may be on its side.
+    // The tie is broken before a call needs it.
     if (this.term?.tie !== undefined) this.#reviewer.hurry()
+    // The term of a member without a seat may be old, and the present seats may be on its side.
     else if (!this.isSeat && state.kind === 'cut-off') this.doubt()
   }
 
@@ -221,11 +228,9 @@ export class Council {
   expectSeats(onTerm: () => void, untilMs = Number.POSITIVE_INFINITY): () => void {
     const { term } = this
     if (term?.tie === undefined) return () => {}
-    const { clock, paths } = this.#parts.host
-    const mayBeScript = ({ name }: Seat) => paths.isLate(name) && isYoung(this.#parts, term, name)
-    const shareMs = term.seats.some(mayBeScript) ? 0 : (untilMs - clock.now()) * TIE_AFTER_SHARE
+    const { clock } = this.#parts.host
     const alarm = clock.alarm(() => this.term === term && this.#reviewer.hurry())
-    alarm.set(clock.now() + Math.max(TIE_AFTER_MS_MIN, Math.min(TIE_AFTER_MS, shareMs)))
+    alarm.set(clock.now() + patienceMs(this.#parts, term, untilMs))
     this.#awaitingTerm.add(onTerm)
     return () => {
       alarm.clear()
@@ -260,7 +265,7 @@ export class Council {
     if (change === 'suspect') this.#contact.suspected(name)
     else if (change !== 'failed') this.#contact.forget(name)
     if (change !== 'suspect' && member.hearsay) {
-      if (hasRestarted || change !== 'update') this.#informed.delete(name)
+      if (hasRestarted || change !== 'update') this.#spreader.informed.delete(name)
       this.#followMember(name, isSeat, hasRestarted)
       if (change === 'failed' && isSeat) this.#fence.check()
       this.#reviewer.memberChanged()
@@ -316,8 +321,8 @@ export class Council {
 
   close(): void {
     const { sharedStore, witness } = this.#parts
-    const parts = [this.#reviewer, this.#contact, this.#fence, this.#releases, sharedStore, witness]
-    for (const part of parts) part.close()
+    const own = [this.#reviewer, this.#contact, this.#fence, this.#releases, this.#spreader]
+    for (const part of [...own, sharedStore, witness]) part.close()
   }
 
   // ---- questions and answers --------------------------------------------------------------
@@ -354,19 +359,16 @@ export class Council {
 
   /** Sends the term to a member that has shown an earlier one. */
   inform(name: string): void {
-    const { envoy, host } = this.#parts
-    const isNeedless = name === host.selfName || this.#informed.has(name)
-    if (isNeedless || this.#reviewer.state === 'closed') return
-    this.#informed.add(name)
-    void envoy.ask(name, { op: 'poll' }).then((one) => one ?? this.#informed.delete(name))
+    this.#spreader.inform(name)
   }
 
+  /** Brings each part up to a term that this node has just adopted. */
   #begin(term: Term, before: Term | undefined): void {
     const { attendance, host, sharedStore, witness } = this.#parts
     invariant(term.id > (before?.id ?? ''), 'a member never returns to an earlier term')
     this.#ownSeat = term.seats.find(({ process }) => process === host.processId)
     this.#ranking = undefined
-    this.#informed.clear()
+    this.#spreader.informed.clear()
     if (this.isSeat) this.#releases.run()
     if (this.isSeat) sharedStore.follow(term, before)
     witness.follow(this.isSeat ? term.won : undefined)
@@ -396,15 +398,8 @@ export class Council {
 
   /** Adopts a term that this node has proposed, and sends it to all that have taken part. */
   #announce(term: Term, polled: Iterable<string>): void {
-    const { roster } = this.#parts.host
     const seats = [...(this.term?.seats ?? []), ...term.seats].map(({ name }) => name)
     this.hear(term)
-    for (const name of [...seats, ...polled]) if (roster.lives(name)) this.inform(name)
-    this.#spread()
-  }
-
-  #spread(): void {
-    const { roster } = this.#parts.host
-    for (const name of roster.isFew ? roster.names : registrarsOf(this.#parts)) this.inform(name)
+    this.#spreader.spread([...seats, ...polled])
   }
 }

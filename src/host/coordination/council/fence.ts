@@ -1,10 +1,11 @@
 // Stops the votes of a listed seat from which other members may have taken over. listing.ts has the reason.
 //
 // The seat looks itself up while members are missing. A paused process cannot do that, so a long pause fences it too.
-// Invariant: that holds at once after the pause, before any timer has run.
+// `isUp` reads the clock, so that holds at once after the pause, before any timer has run.
 
 import type { Millis } from '../../../core/index.ts'
 import type { Alarm } from '../../base/clock.ts'
+import { invariant } from '../../base/invariant.ts'
 import type { CoordinationHost } from '../base/host.ts'
 import type { Attendance } from './attendance.ts'
 import { BLIND_MS, type Listed, type Listing, LOOK_UP_MS } from './listing.ts'
@@ -49,7 +50,8 @@ export class Fence {
 
   /** Follows the seat of this node in a new term. After a roll call, or without a seat, the fence has no reason. */
   follow(seat: Seat | undefined, isFounded: boolean): void {
-    if (isFounded || seat === undefined || !this.isUp) {
+    const staysUp = this.isUp && !isFounded && seat !== undefined
+    if (!staysUp) {
       this.isDropped = this.#hasPaused = this.mayEnd = false
       this.#awakeMs = this.#wallMs()
     }
@@ -58,6 +60,7 @@ export class Fence {
     // A newcomer has not seen the members fail that were cut off before it began.
     this.#hasStrangers ||= undefined
     this.check()
+    invariant(this.isUp || !staysUp, 'a fenced seat votes again only after a roll call')
   }
 
   /** Call it when a member has failed. */

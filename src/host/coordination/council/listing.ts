@@ -1,7 +1,7 @@
 // Reads the addresses that the seeds list now. A name or a function is evidence from outside the cluster: it tells a
 // lost host from a partition.
 //
-// Invariant: members take over from a silent seat only after the seeds have not listed it for `DELISTED_MS`. Some names
+// Members take over from a silent seat only after the seeds have not listed it for `DELISTED_MS`. Some names
 // list only healthy instances, so that seat may still run. It therefore looks itself up while members are missing, and
 // is fenced when it finds itself dropped, or gets no answer. Its votes then count for nothing until the next roll call.
 

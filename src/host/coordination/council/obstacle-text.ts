@@ -48,7 +48,10 @@ function absenceText(absence: Extract<Obstacle, { kind: 'absent' }>): string {
   const itself = absence.isComplete
     ? 'Work goes on about a minute after join stops listing it. '
     : ''
-  return `${shown(names)} (at ${shown(addresses)}) fell silent, and may be granting keys behind a partition; check the network. ${itself}To go on at once, ${removalSteps(names.slice(0, REMOVED_MAX))}`
+  const who = names.map((name) =>
+    absence.reused.includes(name) ? `an earlier process named ${name}` : name,
+  )
+  return `${shown(who)} (at ${shown(addresses)}) fell silent, and may be granting keys behind a partition; check the network. ${itself}To go on at once, ${removalSteps(names.slice(0, REMOVED_MAX))}`
 }
 
 function shown(names: readonly string[]): string {

@@ -7,17 +7,15 @@
 
 import { hasConsent, openTerms } from './acceptor.ts'
 import { type Answers, isIn, votesIn } from './envoy.ts'
+import { TIE_AFTER_MS } from './late-seats.ts'
 import { getsWitness, nextSeats, type SeatParts, wantedSeats, youngestBut } from './next-seats.ts'
 import { callRoll, type RollCallParts } from './roll-call.ts'
 import type { Obstacle } from './roll-call-rule.ts'
+import { registrarsOf } from './spreader.ts'
 import { isQuorum, isSameSeating, SEATS_MAX, type Seat, type Term, type Win } from './term.ts'
 import { changeTerm, type Proposal, type ProposerParts } from './term-change.ts'
 import type { Witness } from './witness.ts'
 
-/** The members nearest to this key know the term, so that a member among many finds it. */
-const REGISTRY = 'council'
-/** Late seats get this time before the store is asked. A shorter block of a partner then changes no term. */
-export const TIE_AFTER_MS = 400
 /** The wait for the store. If the missing seats have ended, a roll call is sure to help, so the wait is short. */
 const STORE_MS = { silent: 1000, ended: 100 }
 
@@ -43,9 +41,6 @@ export type Finding =
   | { readonly kind: 'failed'; readonly obstacle?: Obstacle }
 
 type Consents = Proposal['consents']
-
-export const registrarsOf = ({ host }: Pick<ReviewParts, 'host'>) =>
-  host.roster.nearest(REGISTRY, SEATS_MAX)
 
 export async function review(parts: ReviewParts, options: ReviewOptions): Promise<Finding> {
   const { acceptor, envoy, host, witness } = parts
@@ -86,7 +81,7 @@ async function pollSeats(parts: ReviewParts, options: ReviewOptions): Promise<An
   }
   while (await pollLiving());
   const lacksQuorum = !hasConsent([acceptor, ...answers.values()], isIn(answers))
-  if (lacksQuorum && (await poll(registrarsOf(parts)))) while (await pollLiving());
+  if (lacksQuorum && (await poll(registrarsOf(host)))) while (await pollLiving());
   // The term of this node may have changed since its own answer.
   return new Map([...answers, ...(await envoy.poll([host.selfName]))])
 }

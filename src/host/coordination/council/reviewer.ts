@@ -7,13 +7,14 @@ import { backOffMs } from '../../../core/base/back-off.ts'
 import { followMs } from '../../../core/base/waits.ts'
 import type { Millis } from '../../../core/index.ts'
 import type { Alarm } from '../../base/clock.ts'
+import { invariant } from '../../base/invariant.ts'
 import type { CoordinationHost } from '../base/host.ts'
-import type { Records } from './envoy.ts'
 import type { Fence } from './fence.ts'
 import { mayHaveWitness, namesForWitness, wantedSeats } from './next-seats.ts'
-import { type Finding, type ReviewParts, registrarsOf, review } from './review.ts'
+import { type Finding, type ReviewParts, review } from './review.ts'
 import type { Obstacle } from './roll-call-rule.ts'
 import { SEASON_MS } from './seating.ts'
+import { registrarsOf, type Spreader } from './spreader.ts'
 import { isQuorum, proposerOf, SEATS_MAX, type Seat, type Term } from './term.ts'
 
 /** Each further rank reviews this much later. */
@@ -41,11 +42,9 @@ const UNLISTED_MS_MAX = 600_000
 
 export interface ReviewerParts extends ReviewParts {
   readonly fence: Fence
-  readonly records: Records
   /** Called after each review. */
   readonly onNews: () => void
-  /** Sends the term to the members that should know it. */
-  readonly spread: () => void
+  readonly spreader: Spreader
   readonly onChosen: (term: Term, polled: Iterable<string>) => void
 }
 
@@ -161,7 +160,7 @@ export class Reviewer {
 
   get #mayCallRoll(): boolean {
     const { roster, selfName } = this.#host
-    return roster.isFew || this.#isSeat || registrarsOf(this.#parts).includes(selfName)
+    return roster.isFew || this.#isSeat || registrarsOf(this.#host).includes(selfName)
   }
 
   /** The living seats come first, in their order. */
@@ -169,7 +168,7 @@ export class Reviewer {
     const { selfName } = this.#host
     const seats = this.#term?.seats.filter(this.#parts.attendance.mayLive) ?? []
     if (this.#isSeat) return Math.max(0, seats.indexOf(this.#ownSeat as Seat))
-    const at = registrarsOf(this.#parts).indexOf(selfName)
+    const at = registrarsOf(this.#host).indexOf(selfName)
     return seats.length + (at < 0 ? SEATS_MAX : at)
   }
 
@@ -251,7 +250,7 @@ export class Reviewer {
     if (clock.now() < turnMs && !this.#doubts)
       return this.#by(Math.min(turnMs, clock.now() + REGISTRY_MS))
     const isFirst = this.#isSeat && this.#rank === 0
-    if (isFirst) this.#parts.spread()
+    if (isFirst) this.#parts.spreader.spread()
     if (isFirst && this.#term && this.state === 'running')
       this.#parts.sharedStore.check(namesForWitness(this.#parts, this.#term))
     const isWanted =
@@ -266,6 +265,7 @@ export class Reviewer {
   }
 
   async #review(): Promise<void> {
+    invariant(!this.#isReviewing, 'a member makes one proposal at a time')
     const { envoy } = this.#parts
     const needsRollCall = this.#parts.fence.isUp && this.#parts.fence.mayEnd
     const mayCallRoll = this.#mayCallRoll && this.#host.clock.now() >= this.#firstRollCallMs

@@ -1,10 +1,13 @@
 // Judges a roll call, by which members found a term without a quorum of the last one. It has no clock and no I/O, and
 // `npm run verify votes` enumerates it. roll-call.ts collects the facts.
 //
-// Invariant: a roll call passes only if no process that could vote in another term is unaccounted for. An ended seat is
-// never just subtracted from a quorum: it may have chosen a successor first, which only the other members can reveal.
+// Invariant, which roll-call.ts asserts: a roll call passes only if no process that could vote in another term is unaccounted for.
+// An ended seat is never just subtracted from a quorum: it may have chosen a successor first, which only the other members can reveal.
 
 import type { Absentee } from './messages.ts'
+
+/** With `hasSuccessor`, another process has its name now, and has answered. */
+type Absent = Absentee & { readonly hasSuccessor?: boolean }
 
 export interface RollCallFacts {
   /** The option `splitBrain: 'allow'`: silence counts as an end. */
@@ -15,7 +18,7 @@ export interface RollCallFacts {
   readonly unheard: readonly string[]
   readonly outdated: readonly string[]
   /** Seats, and members that may have got a seat, which have neither answered nor ended. */
-  readonly absent: readonly Absentee[]
+  readonly absent: readonly Absent[]
   /** Undefined if a name or function gives no answer. */
   readonly seeds: SeedFacts | undefined
   /** A running cluster may be about to find a member. */
@@ -42,6 +45,8 @@ export type Obstacle =
       readonly kind: 'absent'
       readonly names: readonly string[]
       readonly addresses: readonly string[]
+      /** The names that a member has again. That may be this one. */
+      readonly reused: readonly string[]
       /** The wait ends when the seeds have dropped them. */
       readonly isComplete: boolean
     }
@@ -61,10 +66,11 @@ export function judgeRollCall(facts: RollCallFacts): Obstacle | undefined {
     : { kind: 'seeds', names: seeds.silent }
 }
 
-export function absenceOf(absent: readonly Absentee[], isComplete: boolean): Obstacle {
+export function absenceOf(absent: readonly Absent[], isComplete: boolean): Obstacle {
   const names = [...new Set(absent.map(({ name }) => name))]
   const addresses = [...new Set(absent.map(({ address }) => address))]
-  return { kind: 'absent', names, addresses, isComplete }
+  const reused = absent.filter(({ hasSuccessor }) => hasSuccessor).map(({ name }) => name)
+  return { kind: 'absent', names, addresses, reused, isComplete }
 }
 
 /** Two cold starts with fixed seeds share a seed if each reaches more of them than it misses. */

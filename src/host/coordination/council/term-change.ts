@@ -9,7 +9,7 @@
 
 import { invariant } from '../../base/invariant.ts'
 import { tieFor } from './acceptor.ts'
-import { type Answers, type Envoy, gather, isIn } from './envoy.ts'
+import { type Answers, type Envoy, gather, isIn, type Records } from './envoy.ts'
 import type { Answer, Question } from './messages.ts'
 import { epochOf, idOf, isQuorum, type Seat, type Term, type Win, withWireForm } from './term.ts'
 import type { Tokens } from './tokens.ts'
@@ -29,6 +29,7 @@ export interface Proposal {
 
 export interface ProposerParts {
   readonly envoy: Envoy
+  readonly records: Records
   readonly tokens: Tokens
   readonly processId: string
 }
@@ -59,9 +60,14 @@ export async function changeTerm(
     return isEnough(answers) ? answers : undefined
   }
   const pull: Task = async (name, answer) => ((await envoy.pull(name, answer)) ? answer : undefined)
+  /** For each new seat, the version of the claims of this node that it has confirmed. */
+  const copied = new Map<string, number>()
   const push: Task = async (name, answer) => {
-    const isSeat = seats.some((seat) => seat.name === name)
-    return !isSeat || (await envoy.push(name, answer.process)) ? answer : undefined
+    if (!seats.some((seat) => seat.name === name)) return answer
+    const { version } = parts.records
+    if (!(await envoy.push(name, answer.process))) return undefined
+    copied.set(name, Math.max(version, copied.get(name) ?? 0))
+    return answer
   }
   const agreed = async (name: string, question: Question) => {
     const answer = await envoy.ask(name, question)
@@ -74,9 +80,17 @@ export async function changeTerm(
     return answer && pull(name, answer)
   })
   if (promises === undefined) return undefined
+  const { version } = parts.records
   const question = { op: 'accept', next, token: tokens.highest } as const
   const accept: Task = async (name, answer) => (await push(name, answer)) && agreed(name, question)
-  return (await phase(accept, promises)) && next
+  const accepts = await phase(accept, promises)
+  if (accepts === undefined) return undefined
+  invariant(consents(promises, accepts), 'a term is chosen only with the consent of each open term')
+  invariant(
+    isQuorum(next, (seat) => isIn(accepts)(seat) && (copied.get(seat.name) ?? -1) >= version),
+    'a quorum of the new seats has all claims that the promises have brought',
+  )
+  return next
 }
 
 /** The first term of a lone process has the lowest epoch, so it yields to any council that it meets. */

@@ -63,6 +63,16 @@ describe('a member', () => {
     expect(attempts).toEqual([termOf(3, 'ba'), termOf(4, 'ab')])
   })
 
+  test('keeps attempts of one seating apart if different rows break their ties', () => {
+    const attempts = [
+      termOf(2, 'ab'),
+      { ...termOf(3, 'ab'), tie: 3 },
+      { ...termOf(4, 'ab'), tie: 4 },
+      { ...termOf(5, 'ab'), tie: 4, origin: ballot(5) },
+    ]
+    expect(memberWith(...attempts).attempts).toEqual(attempts)
+  })
+
   test('drops the attempts up to an adopted term, and keeps later ones', () => {
     const acceptor = memberWith(termOf(2, 'a'), termOf(3, 'b'), termOf(4, 'c'))
     expect(acceptor.adopt(termOf(3, 'b'))).toBe(true)

@@ -31,6 +31,7 @@ describe.each([true, false])('with a known term (%s), a roll call', (hasTerm) =>
       kind: 'absent',
       names: ['a'],
       addresses: ['a:1', 'a:2'],
+      reused: [],
       isComplete: true,
     })
     expect(judge({ hasTerm, absent, seeds: fixed(2) })).toMatchObject({ isComplete: false })

@@ -36,6 +36,19 @@ test.each(['a', 'ab', 'abc', 'abcd', 'abcde'])(
   },
 )
 
+test.each([
+  ['ab', 'ab', undefined, true],
+  ['ab', 'a', undefined, false],
+  ['ab', 'a', 'b', false],
+  ['ab', 'b', 'b', true],
+  ['abcd', 'ab', 'c', false],
+  ['abcd', 'cd', 'c', true],
+  ['abcd', 'c', 'c', false],
+  ['abcd', 'abd', 'c', true],
+])('beside a witness, of %s, %s with the winner %s: %s', (seats, voters, winner, expected) => {
+  expect(isQuorum({ ...termOf(1, seats), tie: 1 }, among(voters), winner)).toBe(expected)
+})
+
 test('ids sort by their epoch, and then by their process', () => {
   const ids = [idOf(0, 'z'), idOf(9, 'a'), idOf(9, 'b'), idOf(10, 'a')]
   expect([...ids].reverse().sort()).toEqual(ids)
