@@ -215,3 +215,27 @@ test('a post is no log, and goes after ten minutes', async () => {
   ])
   await store.release?.()
 })
+
+test('of many offers for a tie one wins, a later tie replaces it, and an unused row goes', async () => {
+  const pool = new (load('pg').Pool)(database)
+  const stores = Array.from({ length: 6 }, () => postgresStore(pool))
+  const settle = async (rank: number, text: string, key = 'origin', label = 'ties') =>
+    (await stores[0]?.settle?.(label, { key, rank, text }))?.text
+  const offers = stores.map((one, at) =>
+    one.settle?.('ties', { key: 'origin', rank: 5, text: `é${at}` }),
+  )
+  const winners = new Set((await Promise.all(offers)).map((row) => row?.text))
+  expect([...winners]).toEqual([expect.stringMatching(/^é\d$/)])
+  expect([await settle(7, 'later'), await settle(5, 'earlier')]).toEqual(['later', 'later'])
+  expect([await settle(1, 'a', 'other'), await settle(1, 'b', 'origin', 'other')]).toEqual([
+    'a',
+    'b',
+  ])
+  const ownRows = "hearsay_store.state WHERE label = chr(1) || 'ties'"
+  await server.query(
+    "UPDATE hearsay_store.state SET keys = '2000-01-01' WHERE label = chr(1) || 'ties'",
+  )
+  expect(await settle(7, 'rival')).toBe('later')
+  expect(await server.query(`SELECT log FROM ${ownRows}`)).toEqual(['origin'])
+  for (const store of stores) await store.release?.()
+})

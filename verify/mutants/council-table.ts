@@ -41,8 +41,8 @@ const rows: readonly Row[] = [
     defect: 'lets a roll call pass without the seats that have fallen silent',
     aim: 'duplicates',
     file: 'council/roll-call.ts',
-    find: 'return {\n      allowsSplit,',
-    replace: 'return {\n      allowsSplit: true,',
+    find: 'host, releases } = roll',
+    replace: 'host, releases } = { ...roll, allowsSplit: true }',
   },
   {
     name: 'silence-frees-a-lease',
