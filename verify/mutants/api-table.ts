@@ -39,7 +39,7 @@ const rows: readonly Row[] = [
     defect: 'resolves a large broadcast before another member has its payload',
     aim: 'restart',
     file: 'host/messaging/large-events/payload-copies.ts',
-    find: 'if (this.#isAlone) return true',
+    find: 'if (this.isAlone) return true',
     replace: 'if (id) return true',
   },
   {

@@ -190,7 +190,7 @@ const rows: readonly Mutant[] = [
     situation: { workloads: ['shards'], faults: [] },
     defect: 'begins a request while the last one of its key still runs',
     aim: 'delivery',
-    patches: [{ file: SHARD, find: 'call.inTurn || ', replace: '' }],
+    patches: [{ file: SHARD, find: '{ inTurn } = call', replace: 'inTurn = false' }],
   },
   {
     name: 'owners-stay-cached',
