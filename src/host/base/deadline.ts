@@ -39,6 +39,8 @@ export class Deadline {
 
 export interface Expiring extends HeapEntry {
   readonly deadlineMs: Millis
+  /** It expires at once, and not after the packets that have arrived, whose handlers may block. */
+  readonly isExact?: boolean
   expire(): void
 }
 
@@ -86,8 +88,9 @@ export class Deadlines {
     for (;;) {
       const due = this.#heap.takeDue(nowMs)
       if (due === undefined) return this.#alarm.by(this.#heap.nextMs)
+      if (due.isExact) due.expire()
       // If this process stood still, what it waits for may have arrived already.
-      this.#clock.soon(() => due.expire())
+      else this.#clock.soon(() => due.expire())
     }
   }
 }

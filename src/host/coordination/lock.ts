@@ -1,6 +1,6 @@
 // `lock` and `acquire`: give a key to one holder after the other, on whichever members ask.
 //
-// The calls of this process for one key form a queue. Invariant: only the first asks the members, and
+// The calls of this process for one key form a queue. Only the first asks the members, and
 // the next one begins to ask when the first has the lock or has given up. Calls that asked side by side
 // would overtake each other whenever one of them had to ask again.
 
@@ -10,6 +10,7 @@ import { checkFunction } from '../base/arguments.ts'
 import { Section, type Sections } from '../base/async/sections.ts'
 import { COST_BYTES } from '../base/budget.ts'
 import { ExpiringRows } from '../base/expiring-rows.ts'
+import { invariant } from '../base/invariant.ts'
 import { warnEachMinute } from '../base/warning-limit.ts'
 import type { LockReads, LockState } from '../reports/activity/locks.ts'
 import { addDuration, NAMES_MAX, noDurations } from '../reports/activity/rows.ts'
@@ -220,6 +221,7 @@ export class Locks implements LockReads {
         wait.hasBacklog = this.#timedOut.get(call.name, leases.host.clock.now()) !== undefined
       }
       dequeue()
+      invariant(firstOf(queue) === queued, 'only the first call of a queue asks the members')
       const lease = await leases.lineCalls.awaitLease(call, wait)
       if (queue.calls.size > 1) wait.noteDelay(heldBy(leases.host.selfName))
       if (!leases.held.isTooLate(call)) return lease

@@ -6,6 +6,7 @@ import type { NodeOnce, OnceRun, SingletonOptions } from '../api/once-api.ts'
 import { awaitAs, isAwaitedBy } from '../base/async/awaiters.ts'
 import { bindContext } from '../base/async/context.ts'
 import { onAbort } from '../base/async/on-abort.ts'
+import { invariant } from '../base/invariant.ts'
 import type { Activity } from '../reports/activity/activity.ts'
 import { checkSingleton } from './checks.ts'
 import { keyOf } from './leases/caller/call.ts'
@@ -98,6 +99,7 @@ export class Singletons {
   }
 
   async #hold(task: Task, lease: Lease): Promise<void> {
+    invariant(!this.#leaseByTask.has(task), 'a task releases one lease before it gets the next')
     this.#leaseByTask.set(task, lease)
     const isHeld = !lease.wasAborted && !lease.loss && !this.#parts.leases.pauses.ended
     if (this.#mayRun(task) && isHeld) await this.#run(task, lease)

@@ -3,12 +3,13 @@
 //
 // A lock asks its seats at once, which takes one round trip. Runs that meet may all lose, and the line then orders them.
 // A shard does the same, since usually only its owner bids. Jobs and tries wait in no line, so they ask the first seat first.
-// Invariant: a job that waits in no line loses only to a rival that has begun, and whose holder lives. Otherwise two runs
+// A job that waits in no line loses only to a rival that has begun, and whose holder lives. Otherwise two runs
 // could each leave the job to the other, or leave it to a process that has ended.
 
 import { backOffMs } from '../../../../core/base/back-off.ts'
 import type { Millis, Random } from '../../../../core/index.ts'
 import type { Begin, WaitGroup } from '../../../base/async/waiting.ts'
+import { invariant } from '../../../base/invariant.ts'
 import type { Faults } from '../../../reports/faults/faults.ts'
 import { ASK_MS, LEASE_MS, PAUSE_MS_MAX, PAUSE_MS_MIN } from '../../base/times.ts'
 import { ANSWER_MS } from '../../council/envoy.ts'
@@ -140,8 +141,12 @@ export class Attempt {
       faults.count('limit', 'keys of jobs and locks')
       throw noRoom(call)
     }
-    if (verdict.kind === 'lost')
-      return this.#isLossFinal(verdict) ? { kind: 'lost', claim: verdict.to } : undefined
+    if (verdict.kind === 'lost') {
+      if (!this.#isLossFinal(verdict)) return undefined
+      const isLeftToBid = this.#options.line === 'none' && verdict.to?.stage === 'tentative'
+      invariant(!isLeftToBid, 'a job that waits in no line loses only to a run that has begun')
+      return { kind: 'lost', claim: verdict.to }
+    }
     const { council } = this.#parts
     if (verdict.kind !== 'too-few') return undefined
     const voters = host.roster.isLeafAmongOthers

@@ -1,10 +1,11 @@
 // One round in which a run asks the seats to keep its claim. Grants, renewals and ends all use it.
 //
-// Invariant: a round is won only with a quorum of one term. Lateness only decides how long it waits.
+// A round is won only with a quorum of one term. Lateness only decides how long it waits.
 // The first seat for the key orders the calls, so the round also awaits that seat, unless it is late.
 // A bid for a free key asks just over half of the seats, and the others as soon as one of those is late or gives no vote.
 
 import { type Millis, majorityOf } from '../../../../core/index.ts'
+import { invariant } from '../../../base/invariant.ts'
 import type { CoordinationHost } from '../../base/host.ts'
 import type { Council } from '../../council/council.ts'
 import { isQuorum, type Term } from '../../council/term.ts'
@@ -67,6 +68,8 @@ export function holdRound(parts: BallotParts, round: Round): Promise<Verdict> {
 /** `kept`: the member has the claim, but its answer is no vote in this term. */
 type State = 'asked' | 'late' | 'voted' | 'kept' | 'refused' | 'silent'
 
+const OPEN_STATES: readonly (State | undefined)[] = ['asked', 'late', undefined]
+
 class Ballot implements Counter {
   readonly askMs: Millis
   readonly #parts: BallotParts
@@ -78,6 +81,9 @@ class Ballot implements Counter {
   readonly #stateByMember = new Map<string, State>()
   readonly #cancels: (() => void)[] = []
   #resolve: ((verdict: Verdict) => void) | undefined
+  /** The numbers of members in the states `asked` and `voted`, and of those that have the claim. */
+  #asked = 0
+  #votes = 0
   #kept = 0
   #hasWon = false
   #rival: Claim | undefined
@@ -102,13 +108,18 @@ class Ballot implements Counter {
   }
 
   count(member: string, reply: Reply | undefined, result: Result | undefined): void {
-    const wasLate = this.#stateByMember.get(member) === 'late'
+    const before = this.#stateByMember.get(member)
+    const wasLate = before === 'late'
+    invariant(
+      wasLate || before === 'asked',
+      'a round counts one answer of each member that it has asked',
+    )
     const { request } = this.#round
     // A late seat counts the time of a finished key from a later moment. A second copy corrects that.
     if (wasLate && reply !== undefined && isFinished(request.put))
       this.#parts.client.send(member, request)
     const state = this.#stateOf(reply, result)
-    this.#stateByMember.set(member, state)
+    this.#setState(member, state)
     if (this.#hasWon && state === 'refused') this.#reportWin(member)
     if (this.#resolve === undefined) return
     if (reply?.isBarred) this.#refusal = 'barred'
@@ -159,8 +170,8 @@ class Ballot implements Counter {
       if (!this.#awaitsBeyondQuorum()) this.#end({ kind: 'won' })
     } else if (this.#stateByMember.size < this.#members.length) this.#ask(this.#nextMembers())
     else if (!this.#isGrant) {
-      if (!this.#has('asked') && !this.#has('late')) this.#fail()
-    } else if (this.#has('refused') && !(this.#has('asked') && this.#mayWin())) this.#lose()
+      if (this.#asked === 0 && !this.#has('late')) this.#fail()
+    } else if (this.#has('refused') && !(this.#asked > 0 && this.#mayWin())) this.#lose()
     else if (!this.#mayWin()) this.#fail()
   }
 
@@ -171,29 +182,41 @@ class Ballot implements Counter {
 
   #awaitsBeyondQuorum(): boolean {
     const { awaitsAll, request } = this.#round
-    if (awaitsAll) return this.#has('asked') || this.#has('late')
+    if (awaitsAll) return this.#asked > 0 || this.#has('late')
     // One seat of a pair can be a quorum alone. An end that only this seat has would be lost with it.
-    if (isFinished(request.put)) return this.#has('asked')
+    if (isFinished(request.put)) return this.#asked > 0
     return this.#stateByMember.get(this.#members[0] ?? '') === 'asked'
   }
 
   /** The members to ask now; none while the answers that are on their way can decide the round. */
   #nextMembers(): readonly string[] {
     const { asksAll, isOrdered, minimum } = this.#round
-    const states = this.#stateByMember
-    const unasked = this.#members.filter((name) => !states.has(name))
-    if (isOrdered && this.#kept === 0) return this.#has('asked') ? [] : unasked.slice(0, 1)
     const { paths, selfName } = this.#parts.host
-    const [first = ''] = this.#members
-    if (asksAll || minimum > 1 || paths.isLate(first)) return unasked
-    for (const state of states.values()) if (state !== 'asked' && state !== 'voted') return unasked
-    const lacking = majorityOf(this.#term?.seats.length ?? 0) - states.size
-    if (lacking <= 0) return this.#has('asked') ? [] : unasked
+    const first = this.#members[0] ?? ''
+    if (isOrdered && this.#kept === 0) return this.#asked > 0 ? [] : this.#unasked().slice(0, 1)
+    const isSmooth = this.#asked + this.#votes === this.#stateByMember.size && !paths.isLate(first)
+    if (asksAll || minimum > 1 || !isSmooth) return this.#unasked()
+    const lacking = majorityOf(this.#term?.seats.length ?? 0) - this.#stateByMember.size
+    if (lacking <= 0) return this.#asked > 0 ? [] : this.#unasked()
+    const unasked = this.#unasked()
     // The first seat orders the calls, and the vote of this node needs no message.
-    const isPreferred = (name: string) => name === first || name === selfName
-    const others = unasked.filter((name) => !isPreferred(name) && !paths.isLate(name))
-    const prompt = [...unasked.filter(isPreferred), ...others]
-    return prompt.length < lacking ? unasked : prompt.slice(0, lacking)
+    const chosen = unasked.filter((name) => name === first || name === selfName).slice(0, lacking)
+    for (const name of unasked)
+      if (chosen.length < lacking && !chosen.includes(name) && !paths.isLate(name))
+        chosen.push(name)
+    return chosen.length < lacking ? unasked : chosen
+  }
+
+  #unasked(): readonly string[] {
+    if (this.#stateByMember.size === 0) return this.#members
+    return this.#members.filter((name) => !this.#stateByMember.has(name))
+  }
+
+  #setState(member: string, state: State): void {
+    if (this.#stateByMember.get(member) === 'asked') this.#asked--
+    if (state === 'asked') this.#asked++
+    if (state === 'voted') this.#votes++
+    this.#stateByMember.set(member, state)
   }
 
   #ask(members: readonly string[]): void {
@@ -201,9 +224,11 @@ class Ballot implements Counter {
     const { client, host } = this.#parts
     const { recipients, request } = this.#round
     for (const member of members) {
+      // The term of a faulty member may have a name twice.
+      if (this.#stateByMember.has(member)) continue
       // A vote that came late would only keep other runs from the key.
       const isSkipped = this.#isGrant && host.paths.isDoubted(member)
-      this.#stateByMember.set(member, isSkipped ? 'silent' : 'asked')
+      this.#setState(member, isSkipped ? 'silent' : 'asked')
       if (isSkipped) continue
       recipients.add(member)
       client.send(member, request, this)
@@ -215,7 +240,7 @@ class Ballot implements Counter {
 
   #noteLate(member: string): void {
     if (this.#stateByMember.get(member) !== 'asked') return
-    this.#stateByMember.set(member, 'late')
+    this.#setState(member, 'late')
     this.#advance()
     if (this.#resolve === undefined) return
     const { untilMs } = this.#round.request.put
@@ -228,16 +253,19 @@ class Ballot implements Counter {
   }
 
   #isWon(): boolean {
-    const hasVoted = (name: string) => this.#stateByMember.get(name) === 'voted'
-    return this.#kept >= this.#round.minimum && this.#hasQuorum(hasVoted)
+    if (this.#votes === 0 || this.#kept < this.#round.minimum) return false
+    return this.#hasQuorum((name) => this.#hasVoted(name))
+  }
+
+  #hasVoted(member: string): boolean {
+    return this.#stateByMember.get(member) === 'voted'
   }
 
   #mayWin(): boolean {
-    const isOpen = (name: string) =>
-      ['asked', 'late', undefined].includes(this.#stateByMember.get(name))
-    const open = this.#members.filter(isOpen)
-    const mayVote = (name: string) =>
-      open.includes(name) || this.#stateByMember.get(name) === 'voted'
+    const states = this.#stateByMember
+    const isOpen = (name: string) => OPEN_STATES.includes(states.get(name))
+    const open = states.size === 0 ? this.#members : this.#members.filter(isOpen)
+    const mayVote = (name: string) => open.includes(name) || this.#hasVoted(name)
     return this.#kept + open.length >= this.#round.minimum && this.#hasQuorum(mayVote)
   }
 
@@ -264,8 +292,14 @@ class Ballot implements Counter {
   #end(verdict: Verdict): void {
     for (const cancel of this.#cancels) cancel()
     this.#hasWon = verdict.kind === 'won'
-    for (const [member, state] of this.#hasWon ? this.#stateByMember : [])
-      if (state === 'refused') this.#reportWin(member)
+    if (this.#hasWon) {
+      const { term } = this.#parts.council
+      const votes = term?.seats.filter(({ name }) => this.#hasVoted(name)).length ?? 0
+      const hasHalf = term === this.#term && 2 * votes >= (term?.seats.length ?? 1)
+      invariant(hasHalf, 'a round is won with at least half of the seats of the present term')
+      for (const member of this.#members)
+        if (this.#stateByMember.get(member) === 'refused') this.#reportWin(member)
+    }
     this.#resolve?.(verdict)
     this.#resolve = undefined
   }

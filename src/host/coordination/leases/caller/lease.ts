@@ -7,12 +7,14 @@
 //   lost       the lease or ttlMs is over, or a rival has the key    nobody         until over   has aborted    ended
 //   ended      the run finishes or releases, or the node closes      nobody         no           stays as is    none
 //
-// A lease is never held again. Invariant: it counts from the moment at which a renewal was sent, and each seat
-// from a later one. After a pause, the job may continue before any timer runs, so each read of the signal checks the time.
+// A lease counts from the moment at which a renewal was sent, and each seat from a later one.
+// After a pause, the job may continue before any timer runs, so each read of the signal checks the time.
 
 import { HearsayError, type Millis } from '../../../../core/index.ts'
 import { waitAtMost } from '../../../base/async/waiting.ts'
 import type { Alarm, Clock } from '../../../base/clock.ts'
+import { Deadlines, type Expiring } from '../../../base/deadline.ts'
+import { invariant } from '../../../base/invariant.ts'
 import { ASK_MS, LEASE_MS, RENEW_SHARE } from '../../base/times.ts'
 import type { Claim } from '../protocol/claims.ts'
 import type { Lifeline } from '../trustees/lifeline.ts'
@@ -30,6 +32,10 @@ export const FRESH_SHARE = 1 - MARGIN_SHARE - RETRY_SHARE
 export const BARRED =
   'other members may grant the key too, since the seeds no longer list this side of a partition; check the network, and what the name or function in join lists'
 
+/** In the order of the table above. */
+const STATES = ['held', 'departed', 'lost', 'ended'] as const
+type State = (typeof STATES)[number]
+
 export interface LeaseParts {
   readonly clock: Clock
   readonly run: Run
@@ -40,7 +46,12 @@ export interface LeaseParts {
   readonly onEnd: () => void
 }
 
-export class Lease {
+/** Most locks end before their first renewal. So leases share the timer of all waits, and set none of their own. */
+export class Lease implements Expiring {
+  /** The time of the next renewal, or of the end of the lease if that comes first. */
+  deadlineMs: Millis = 0
+  heapIndex = 0
+  readonly isExact = true
   /** Runs once, when the lease is released or lost, or ends with its node. */
   onOver: ((loss: Error | undefined) => void) | undefined
   /** Set by a scheduled job that leaves its run to another member: `once` then releases the key, and returns. */
@@ -48,8 +59,7 @@ export class Lease {
   /** Set while a job has not begun. It is not renewed then, since rivals take a renewal as its beginning. */
   #isPending: boolean
   readonly #parts: LeaseParts
-  /** Rings for the next renewal, or for the end of the lease if that comes first. */
-  readonly #renewal: Alarm
+  readonly #deadlines: Deadlines
   readonly #abort = new AbortController()
   /** The lease that renewals ask for, and the last one that the voters have confirmed. */
   #leaseMs: Millis
@@ -58,7 +68,7 @@ export class Lease {
   #change: PromiseWithResolvers<void> | undefined
   #safeUntilMs = Number.NEGATIVE_INFINITY
   #wallOffsetMs: Millis = 0
-  #state: 'held' | 'lost' | 'departed' | 'ended' = 'held'
+  #state: State = 'held'
   #lifeline: Lifeline | undefined
   #abortedMs: Millis | undefined
   /** Since when renewals have failed. */
@@ -69,10 +79,11 @@ export class Lease {
 
   constructor(parts: LeaseParts) {
     const { clock, leaseMs, run } = parts
+    invariant(!run.hasEnded, 'only an open run gets a lease')
     this.#parts = parts
     this.#leaseMs = leaseMs
     this.#isPending = run.call.kind === 'once'
-    this.#renewal = clock.alarm(() => void this.renew())
+    this.#deadlines = Deadlines.of(clock)
     this.#extend(run.bid.untilMs - leaseMs, leaseMs, clock.wallOffset())
   }
 
@@ -171,8 +182,11 @@ export class Lease {
   }
 
   #endTtl(): void {
-    const reason = this.#ttl?.onOver()
+    const ttl = this.#ttl
     this.#clearTtl()
+    const reason = ttl?.onOver()
+    // The logger of the application may have released the lock.
+    if (this.#state === 'ended') return
     this.#loss ??= reason
     this.#stop('lost')
     this.abort(reason)
@@ -229,6 +243,10 @@ export class Lease {
     this.#lifeline?.end({ ...this.#claim, ...changes, untilMs: this.#parts.clock.now() + forMs })
   }
 
+  expire(): void {
+    void this.renew()
+  }
+
   async renew(): Promise<void> {
     const { run, clock } = this.#parts
     if (!this.#checkTime() || this.#isPending) return
@@ -255,14 +273,17 @@ export class Lease {
   }
 
   #renewAfter(fromMs: Millis, share: number): void {
-    this.#renewal.set(
-      Math.min(this.#safeUntilMs, fromMs + Math.min(this.#confirmedMs, LEASE_MS) * share),
-    )
+    const pauseMs = Math.min(this.#confirmedMs, LEASE_MS) * share
+    this.deadlineMs = Math.min(this.#safeUntilMs, fromMs + pauseMs)
+    this.#deadlines.remove(this)
+    this.#deadlines.add(this)
   }
 
   /** Counts from the time of the request, since each seat counts from a later moment. */
   #extend(askedMs: Millis, leaseMs: Millis, wallOffsetMs: Millis): void {
     const safeUntilMs = askedMs + leaseMs * (1 - MARGIN_SHARE)
+    invariant(this.#state === 'held', 'only a held lease is extended')
+    invariant(safeUntilMs < this.#parts.run.latestMs, 'a lease ends before its claim at the seats')
     if (safeUntilMs <= this.#safeUntilMs) return
     this.#safeUntilMs = safeUntilMs
     this.#wallOffsetMs = wallOffsetMs
@@ -303,9 +324,13 @@ export class Lease {
     this.abort(reason)
   }
 
-  #stop(state: 'lost' | 'departed' | 'ended'): void {
+  #stop(state: Exclude<State, 'held'>): void {
+    invariant(
+      STATES.indexOf(state) >= STATES.indexOf(this.#state),
+      'a lease never returns to an earlier state',
+    )
     this.#state = state
-    this.#renewal.clear()
+    this.#deadlines.remove(this)
     this.#noteChange()
     if (state === 'ended') this.#clearTtl()
     if (state === 'departed') return

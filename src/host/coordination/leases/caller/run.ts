@@ -1,10 +1,11 @@
 // One bid of this process for a key and, if it wins, the work that follows. An attempt (attempt.ts) makes a new run
 // after each withdrawal. The lease of the winner (lease.ts) then renews the key, and at last finishes or releases it.
 //
-// Invariant: each member that has received a claim of the run also receives its end. That includes silent
-// members, since the claim may have arrived, and members that have lost their seat.
+// Each member that has received a claim of the run also receives its end. That includes silent members, since
+// the claim may have arrived, and members that have lost their seat. So a run that has ended begins no round.
 
 import type { Millis } from '../../../../core/index.ts'
+import { invariant } from '../../../base/invariant.ts'
 import type { EarlierWrites } from '../../../messaging/messages/earlier-writes.ts'
 import type { CoordinationHost } from '../../base/host.ts'
 import { ASK_MS } from '../../base/times.ts'
@@ -45,6 +46,8 @@ export class Run {
   readonly bid: Claim
   /** The losses of earlier holders that it has found. */
   settled: readonly Trace[] = []
+  /** The end of the longest claim that it has sent. */
+  latestMs: Millis = 0
   readonly #parts: RunParts
   readonly #writesBefore: number
   readonly #open: OpenRun
@@ -61,6 +64,10 @@ export class Run {
     this.bid = this.#claim('tentative', leaseMs)
   }
 
+  get hasEnded(): boolean {
+    return this.#isReleased || isFinished(this.#open.claim)
+  }
+
   /** A claim of this run that lasts for `ms` from now. */
   #claim(stage: Stage, ms: Millis, hasFailed = false): Claim {
     const { clock, roster, selfName } = this.#parts.host
@@ -75,6 +82,7 @@ export class Run {
       untilMs: clock.now() + ms,
       traces: stage === 'done' ? this.traces() : undefined,
     }
+    this.latestMs = Math.max(this.latestMs, this.#open.claim.untilMs)
     return this.#open.claim
   }
 
@@ -101,6 +109,7 @@ export class Run {
   }
 
   #ask(request: Round['request'], { askMs, asksAll, isOrdered }: RoundOptions) {
+    invariant(!this.hasEnded, 'a run that has ended begins no round')
     const minimum = this.#parts.minimumOf(this.call.quorum)
     return holdRound(this.#parts, {
       request,
@@ -145,6 +154,7 @@ export class Run {
   release(hasWon = true): void {
     const { client, council, host, runs } = this.#parts
     const { id: run, recipients } = this.#open
+    invariant(!this.hasEnded, 'a run frees its key once, and not after it has finished')
     const traces = hasWon ? this.traces() : undefined
     const request = { free: { key: this.call.key, run, token: this.token, traces }, hasWon }
     this.#isReleased = true

@@ -2,7 +2,7 @@
 // a line of their own. It takes one place in the line of its parent. The root is a seat: when the key
 // becomes free there, it passes one turn down the tree, and the call that gets it asks for the key.
 //
-// Invariant: a line with waiters has a place at its parent, or gives turns itself. A turn is only a hint,
+// A line with waiters has a place at its parent, or gives turns itself. A turn is only a hint,
 // and the voters still decide, so a doubled turn is harmless. The root gives the next one if a turn is
 // not used. It reads the key whenever a waiter enters, so a release just before that is not missed.
 // No request stays open. A line takes a new place when its parent changes, or its connection closes.
@@ -12,6 +12,7 @@ import { answerWaitMs } from '../../../../core/base/waits.ts'
 import type { Millis } from '../../../../core/index.ts'
 import type { Alarm } from '../../../base/clock.ts'
 import { fieldsOf, textOf } from '../../../base/fields.ts'
+import { invariant } from '../../../base/invariant.ts'
 import type { CoordinationHost } from '../../base/host.ts'
 import { ASK_MS, PAUSE_MS_MAX, PAUSE_MS_MIN, RENEW_SHARE } from '../../base/times.ts'
 import type { Council } from '../../council/council.ts'
@@ -191,7 +192,7 @@ export class Lines {
     this.#changed.clear()
   }
 
-  /** Restores the invariant, and sets the alarm. */
+  /** Takes a place at a parent, or else serves the line as its root, and sets the alarm. */
   #update(line: Line): void {
     if (this.#isClosed || this.#lineByKey.get(line.key) !== line) return
     const nowMs = this.#host.clock.now()
@@ -204,6 +205,7 @@ export class Lines {
     }
     if (line.parent === undefined) void this.#takePlace(line)
     const nextMs = line.parent === undefined ? this.#serve(line, nowMs) : line.renewMs
+    invariant(nextMs > nowMs, 'a line with waiters has a place, or a later time for its next turn')
     line.alarm.set(Math.min(nextMs, line.renewMs))
   }
 
@@ -218,6 +220,7 @@ export class Lines {
         silent.add(name)
     const parent = parents.find((name) => !silent.has(name))
     if (parent === undefined) return
+    invariant(parent !== this.#host.selfName, 'a line waits at another member')
     line.parent = parent
     const isTrusted = !roster.isFew && roster.view(parent)?.status === 'alive'
     const timeoutMs = isTrusted ? answerWaitMs(paths, ENTER_AMONG_MANY_MS) : ASK_MS

@@ -5,7 +5,7 @@
 // The lifeline connects while the node still waits for its runs, and gets them when the node announces its
 // leave. The last half second is too short to connect among busy members, or to replace trustees that leave too.
 //
-// Invariant: a connection to a trustee closes only when the process exits or its last run has ended,
+// A connection to a trustee closes only when the process exits or its last run has ended,
 // because the trustee frees the keys then. A trustee that is slow or leaves therefore keeps its
 // connection, and another one is added. No socket or timer here keeps the process alive.
 
@@ -14,6 +14,7 @@ import { streamIds } from '../../../../core/base/stream-ids.ts'
 import type { Address, Millis } from '../../../../core/index.ts'
 import type { WireSettings } from '../../../../core/wire/index.ts'
 import type { Alarm, Clock } from '../../../base/clock.ts'
+import { invariant } from '../../../base/invariant.ts'
 import type { Dialler } from '../../../base/transport.ts'
 import { DepartedLink } from '../../../network/links/departed-link.ts'
 import { LEASE_MS, RENEW_SHARE } from '../../base/times.ts'
@@ -136,6 +137,8 @@ export class Lifeline {
   }
 
   #close(): void {
+    const hasRuns = this.#hasBegun && this.#runningByRun.size > 0
+    invariant(!hasRuns, 'the connections to trustees stay open until the last run has ended')
     this.#alarm.clear()
     this.#offExit?.()
     void this.#parts.dialler.shutdown()
