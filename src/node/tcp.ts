@@ -63,6 +63,8 @@ export class Tcp {
   /** Streams that the core knows; a stream that is only being flushed is in `#links` alone. */
   readonly #linkByStream = new Map<StreamId, Link>()
   readonly #links = new Set<Link>()
+  /** Accepted streams that the system has taken over whole, and whose peers have yet to close them. */
+  readonly #answered = new Set<Link>()
   readonly #acceptedByIp = new Map<string, number>()
   #accepted = 0
   readonly #nextAccepted = streamIds('accepted')
@@ -131,9 +133,7 @@ export class Tcp {
   /** The stream no longer counts against the limits of accepted streams. */
   keep(stream: StreamId): void {
     const link = this.#linkByStream.get(stream)
-    if (link?.acceptedFrom === undefined) return
-    this.#count(link.acceptedFrom, -1)
-    link.acceptedFrom = undefined
+    if (link !== undefined) this.#uncount(link)
   }
 
   lend(stream: StreamId): void {
@@ -175,6 +175,7 @@ export class Tcp {
   #arrived(socket: net.Socket): void {
     this.#files?.checkSoon()
     const peer = addressOf(socket)
+    if (peer !== undefined) this.#makeRoom(peer.host)
     if (peer === undefined || this.#listener === undefined || !this.#hasRoom(peer.host)) {
       this.#refused++
       // A reset while the socket closes would otherwise be an unhandled error.
@@ -195,9 +196,26 @@ export class Tcp {
     this.#listener({ kind: 'opened', stream, peer })
   }
 
+  /** Closes an answered stream early, so that slow readers of answers keep no other caller out. */
+  #makeRoom(ip: string): void {
+    if (this.#hasRoom(ip)) return
+    const isFullForIp = this.#acceptedByIp.get(ip) === ACCEPTED_PER_HOST_MAX
+    const oldest = this.#answered.values().find((one) => !isFullForIp || one.acceptedFrom === ip)
+    if (oldest === undefined) return
+    oldest.socket.destroy()
+    this.#uncount(oldest)
+  }
+
   #hasRoom(ip: string): boolean {
     if (this.#closing !== undefined || this.#accepted >= ACCEPTED_STREAMS_MAX) return false
     return (this.#acceptedByIp.get(ip) ?? 0) < ACCEPTED_PER_HOST_MAX
+  }
+
+  #uncount(link: Link): void {
+    if (link.acceptedFrom === undefined) return
+    this.#count(link.acceptedFrom, -1)
+    this.#answered.delete(link)
+    link.acceptedFrom = undefined
   }
 
   #count(ip: string, change: 1 | -1): void {
@@ -246,7 +264,9 @@ export class Tcp {
   }
 
   #linger(link: Link): void {
-    link.socket.end()
+    link.socket.end(() => {
+      if (link.acceptedFrom !== undefined) this.#answered.add(link)
+    })
     link.timer = setTimeout(() => link.socket.destroy(), LINGER_MS)
     if (this.#isIdle) link.timer.unref()
   }
@@ -255,7 +275,7 @@ export class Tcp {
     this.#report(link, 'reset')
     clearTimeout(link.timer)
     this.#links.delete(link)
-    if (link.acceptedFrom !== undefined) this.#count(link.acceptedFrom, -1)
+    this.#uncount(link)
   }
 }
 

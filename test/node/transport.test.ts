@@ -4,6 +4,7 @@
 import dgram from 'node:dgram'
 import { once } from 'node:events'
 import net from 'node:net'
+import { buffer } from 'node:stream/consumers'
 import { afterEach, describe, expect, test, vi } from 'vitest'
 import { Address, HearsayError, ipv4 } from '../../src/core/index.ts'
 import { realClock, type Transport, type TransportInput } from '../../src/host/index.ts'
@@ -149,6 +150,30 @@ test('at most 32 streams are accepted from one address', async () => {
     streams_accepted_total: 32,
     streams_refused_total: 1,
   })
+})
+
+test('callers that are slow to read their answers keep no further caller out, and lose no byte', async () => {
+  const transport = await bind('127.0.0.1', 0)
+  const answer = new Uint8Array(20_000)
+  transport.listen((input) => {
+    if (input.kind !== 'received') return
+    transport.write(input.stream, answer)
+    transport.close(input.stream)
+  })
+  const sockets: net.Socket[] = []
+  open.push(() => sockets.map((socket) => socket.destroy()))
+  while (sockets.length < 40) {
+    const socket = net.connect({
+      port: transport.bound.port,
+      host: '127.0.0.1',
+      allowHalfOpen: true,
+    })
+    sockets.push(socket)
+    socket.write('request')
+    await once(socket, 'readable')
+  }
+  const answers = await Promise.all(sockets.map((socket) => buffer(socket)))
+  expect(answers.map(({ length }) => length)).toEqual(Array(40).fill(answer.length))
 })
 
 test('many datagrams are handled in batches of at most 256, with timers in between', async () => {
