@@ -37,6 +37,12 @@ const AGAIN_MS = 20
 /** Time until the next comparison without an answer. */
 const UNANSWERED_MS = 250
 
+/** In a large cluster that lags, a repeated question would void the late answer, and add to the lag. */
+function unansweredMs({ awareness, members, now }: LocalParts<'waits'>): number {
+  const lateMs = Math.min(awareness.answerLagMs(now), awareness.patienceMs(now, members.size))
+  return UNANSWERED_MS + lateMs
+}
+
 type Sync = Extract<Command, { kind: 'state-sync' }>
 
 /** Catches up with members; outcome `synced`. */
@@ -73,7 +79,10 @@ function askDue(parts: PullParts<Uses>, untilMs: number): void {
   // Few pulls run at once, and silent members must not take their places.
   due.sort(([, one], [, other]) => Number(other.differs) - Number(one.differs))
   for (const [name, asked] of due) ask(parts, name, asked)
-  const againMs = behind.reduce((min, [, one]) => Math.min(min, one.againMs), now + UNANSWERED_MS)
+  const againMs = behind.reduce(
+    (min, [, one]) => Math.min(min, one.againMs),
+    now + unansweredMs(parts),
+  )
   expectTask(parts, 'catch-up', Math.min(untilMs, Math.max(againMs, syncRounds.nextAt(now))))
 }
 
@@ -85,9 +94,9 @@ function addMembers(parts: LocalParts<'waits'>): void {
     if (progress.name === undefined) lacking = Math.max(lacking, needed - 1)
     else if (!askedByName.has(progress.name)) askedByName.set(progress.name, new Asked())
   }
-  for (const [name, { unansweredMs }] of askedByName) {
+  for (const [name, asked] of askedByName) {
     if (findPartner(parts, name) === undefined) askedByName.delete(name)
-    else if (parts.now < unansweredMs + UNANSWERED_MS) lacking--
+    else if (parts.now < asked.unansweredMs + unansweredMs(parts)) lacking--
   }
   if (lacking <= 0) return
   const spare = reachablePartners(parts).filter(({ name }) => !askedByName.has(name))
@@ -102,7 +111,7 @@ function ask(parts: PullParts<Uses>, name: string, asked: Asked): void {
   if (member === undefined) return
   introduceTo(parts, member)
   const call = parts.state.catchUps.calls
-  asked.againMs = parts.now + UNANSWERED_MS
+  asked.againMs = parts.now + unansweredMs(parts)
   // Streams may be blocked, so later calls do not rely on the pull of an earlier one.
   if (asked.tries > COMPARISONS && asked.comparison.call < call) asked.tries = 0
   if (asked.tries++ < COMPARISONS) {

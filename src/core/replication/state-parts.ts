@@ -33,7 +33,7 @@ interface KernelFacts extends Pick<StateParts, 'config' | 'now' | 'started' | 'w
     | 'self'
     | 'size'
   >
-  readonly awareness: Some<'awareness', 'graceMs' | 'usualLagMs'>
+  readonly awareness: Some<'awareness', 'answerLagMs' | 'graceMs' | 'patienceMs' | 'usualLagMs'>
   readonly departed: Some<'departed', 'find' | 'views'>
   readonly joinFlood: Some<'joinFlood', 'isSpreading' | 'isUnderWay' | 'treeUntilMs'>
   readonly membership: Some<'membership', 'leaving'>
