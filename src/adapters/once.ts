@@ -8,6 +8,7 @@ import {
   checkCount,
   checkFunction,
   checkLease,
+  checkMs,
   checkText,
   readFlag,
 } from '../host/base/arguments.ts'
@@ -15,7 +16,7 @@ import { ofProcess } from '../host/base/copies.ts'
 import { checkNames } from '../host/base/option-names.ts'
 import { checkNode } from '../host/base/texts.ts'
 import { codeOf } from '../host/base/thrown.ts'
-import { openRunsOf } from '../host/coordination/schedules/open-runs.ts'
+import { schedulesOf } from '../host/coordination/schedules/schedules.ts'
 import { refusalOf } from './once/coordinated-tasks.ts'
 import { type Start, storedName } from './once/job-run.ts'
 import { checkJobName, guardRegistry, intervalError, isMounting } from './once/nest-checks.ts'
@@ -26,7 +27,7 @@ import { ScheduledJob } from './once/scheduled-job.ts'
 import { type CronJob, checkCronVersion } from './once/schedules.ts'
 import { checkAppVersion } from './versions.ts'
 
-export type { JobHistory, JobRun } from '../host/api/history-api.ts'
+export type { JobHistory, JobRun, MissedRuns } from '../host/api/history-api.ts'
 export type { CronJobsOptions, ScheduledRun, ScheduleOptions } from './once/options.ts'
 
 /** What node-cron asks before each run of a task. */
@@ -40,9 +41,6 @@ export interface RegisteredJob extends CronJob {
   /** With `waitForCompletion`, its promise then also waits for a run that the members are deciding. */
   stop?(): unknown
   onComplete?: unknown
-  /** Version 3 calls it `running`. */
-  readonly isActive?: boolean
-  readonly running?: boolean
 }
 
 /** The part of Nest's `SchedulerRegistry` that is needed here. */
@@ -86,8 +84,8 @@ export function runCoordinator(
 /**
  * For croner, cron, node-cron and other schedulers: returns a function that runs the job on one member for each planned
  * time. All members need the same name for it. Behind a wrapper or timer that hides the plan, a tick is refused
- * unless all members have it in the same second. From this call on, the process also repeats runs that were cut off elsewhere.
- * So call it only in processes where the job may run.
+ * unless all members have it in the same second. From this call on, the process also repeats runs that were cut off elsewhere,
+ * and makes up one that was missed. So call it only in processes where the job may run.
  * @example
  * import { Cron } from 'croner'
  * import { runOnce } from 'hearsay/once'
@@ -162,6 +160,7 @@ export function runCronJobsOnce(
     }
     const isActive = () => job.isActive ?? job.running ?? true
     const scheduled = new ScheduledJob(node, name, options, { start, isActive })
+    scheduled.learn([job])
     // Nothing awaits a tick of `cron`, and the log has a refused one already.
     job.fireOnTick = () =>
       scheduled.run([job], start).catch((error) => {
@@ -193,8 +192,8 @@ function refuseIntervals(registry: CronRegistry): void {
 
 /**
  * The last run, success and failure of a job of `runOnce` or `runCronJobsOnce`, on whichever member. Any member can ask,
- * also one that does not schedule the job. Undefined for an unknown name. Rejects if none of the three members that
- * keep the history answers, or if this member is cut off and finds no run. `timeoutMs` is 10 seconds by default.
+ * also one that does not schedule the job. Undefined for an unknown name. The voters keep the history. Rejects if
+ * too few of them answer, unless an outage is known and one of them has a run. `timeoutMs` is 10 seconds by default.
  * @example
  * import { jobHistory } from 'hearsay/once'
  *
@@ -208,7 +207,7 @@ export async function jobHistory(
 ): Promise<JobHistory | undefined> {
   checkNode(node, 'once')
   checkText('name', name)
-  return await openRunsOf(node).histories.read(storedName(name), options)
+  return await schedulesOf(node).history.read(storedName(name), options)
 }
 
 function checkSchedule(
@@ -220,6 +219,7 @@ function checkSchedule(
   checkNames(call, options)
   checkCount('quorum', options.quorum)
   checkLease(options)
+  if (options.makeUpWithinMs !== undefined) checkMs('makeUpWithinMs', options.makeUpWithinMs)
   if (options.onSkip) checkFunction('onSkip', options.onSkip)
   for (const flag of ['noOverlap', 'takeOver', 'withSignal']) readFlag(flag, options)
 }

@@ -278,7 +278,7 @@ function inOrder(parts: ReturnType<typeof addSharing>): readonly Part[] {
     messenger.largeEvents.fetcher,
     parts.readiness,
     coordination,
-    coordination.openRuns,
+    coordination.schedules,
     parts.hub,
     parts.state,
     { memberChanged: ({ member }) => parts.storageMemberSeen(member) },

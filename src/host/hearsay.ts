@@ -35,7 +35,7 @@ import { isInternal, isInternalUse, reservedError } from './base/reserved-names.
 import { plainConfig } from './config-view.ts'
 import { type CoordinationHost, HOST } from './coordination/base/host.ts'
 import { COUNTS, type Counts } from './coordination/counts/counts.ts'
-import { OPEN_RUNS, type OpenRuns } from './coordination/schedules/open-runs.ts'
+import { SCHEDULES, type Schedules } from './coordination/schedules/schedules.ts'
 import { joinOnce } from './members/join-call.ts'
 import { keysOf } from './members/keys/keys.ts'
 import { questionsOf } from './members/queries.ts'
@@ -104,7 +104,7 @@ class Hearsay implements Node {
   readonly [VALUES]: Values = new Map()
   readonly [HOST]: CoordinationHost
   readonly [COUNTS]: Counts
-  readonly [OPEN_RUNS]: OpenRuns
+  readonly [SCHEDULES]: Schedules
   readonly [STORED_TAGS]: StoredTags
   readonly [ACTIVITY]: Activity
   readonly [REPORT_ERROR]: (error: unknown, subject: string) => void
@@ -168,7 +168,7 @@ class Hearsay implements Node {
     this[REPORT_ERROR] = (error, subject) => hub.countError(error, subject)
     this[HOST] = host
     this[COUNTS] = parts.coordination.counts
-    this[OPEN_RUNS] = parts.coordination.openRuns
+    this[SCHEDULES] = parts.coordination.schedules
     this[STORED_TAGS] = parts.storedTags
     this[ACTIVITY] = messenger.activity
     this.presence = parts.presence

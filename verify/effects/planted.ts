@@ -102,8 +102,8 @@ export const PLANTS: readonly Plant[] = [
     name: 'loss-beats-end',
     scene: 'history',
     file: 'host/coordination/schedules/job-record.ts',
-    find: 'started: 0, lost: 1,',
-    replace: 'started: 0, lost: 3,',
+    find: 'started: 1, lost: 2',
+    replace: 'started: 1, lost: 4',
   },
   {
     name: 'caught-error-is-missed',
@@ -115,8 +115,8 @@ export const PLANTS: readonly Plant[] = [
   {
     name: 'records-stay-behind',
     scene: 'leave-with-jobs',
-    file: 'host/coordination/schedules/schedule-table.ts',
-    find: ', ...recorded()]',
+    file: 'host/coordination/leases/voter/claim-records.ts',
+    find: ', ...jobs.changes(since)]',
     replace: ']',
   },
   {

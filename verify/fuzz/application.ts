@@ -40,10 +40,6 @@ const RARE_REQUESTS = {
   'hearsay:leads': [{ slotKey: 'rmap\0key', write: MARK, agoMs: 1, before: MARK }],
   'hearsay:has-writes': [MARK],
   'hearsay:readable': 'map\0{}',
-  'hearsay:schedule-runs': [
-    { job: 'other', plannedMs: 0, ttlMs: 1000, ageMs: 5, starts: 1, leaves: 1, runner: 'gone' },
-  ],
-  'hearsay:schedule-history': '"other"',
   'hearsay:stored-tags': { build: 'a', afterVersion: 0 },
   'hearsay:caught-up': '',
   'hearsay:founded': '',

@@ -4,12 +4,12 @@
 import type { Node } from '../../host/api/node-api.ts'
 import type { OnceRun } from '../../host/api/once-api.ts'
 import { KEY_LENGTH_MAX } from '../../host/coordination/leases/protocol/claim-messages.ts'
-import type { EndRun } from '../../host/coordination/schedules/own-runs.ts'
-import { jobKeyOf, type PlannedRun } from '../../host/coordination/schedules/run-notes.ts'
+import { jobKeyOf, type PlannedRun } from '../../host/coordination/schedules/job-record.ts'
+import type { EndRun, RunClaim } from '../../host/coordination/schedules/run-claim.ts'
 import type { EndJob } from '../../host/reports/activity/jobs.ts'
 import { type TracedRun, tracerOf } from '../../host/reports/activity/tracing.ts'
 import { shortName } from '../short-name.ts'
-import { type JobNode, loggerOf, type RunHold } from './job-node.ts'
+import { type JobNode, loggerOf } from './job-node.ts'
 import type { ScheduledRun } from './options.ts'
 
 type Result = Parameters<EndJob>[0]
@@ -22,6 +22,8 @@ export interface DueRun extends PlannedRun {
   readonly start: Start
   /** The tick came so late that the key of its run may have expired. */
   readonly isLate?: boolean
+  /** Its tick belongs to the schedule, so its start stores the next planned times. */
+  readonly isRegular?: boolean
   /** Looks at the runs of other members first. Resolves with an error if this tick is to be skipped. */
   readonly compare?: (() => Promise<Error | undefined>) | undefined
   /** The run fails with this error, and its job does not begin. */
@@ -43,7 +45,7 @@ export interface DueRun extends PlannedRun {
 /** Leaves room for the time in a key. */
 const NAME_LENGTH_MAX = KEY_LENGTH_MAX - ' 2000-01-01T00:00:00.000Z'.length
 
-/** The name of a job in its keys, notes and history. */
+/** The name of a job in its keys and its record. */
 export const storedName = (name: string) => (name.length > NAME_LENGTH_MAX ? shortName(name) : name)
 const timeOf = ({ plannedMs }: PlannedRun) => new Date(plannedMs).toISOString()
 export const fieldsOf = (run: PlannedRun) => ({ job: run.job, plannedFor: timeOf(run) })
@@ -58,16 +60,11 @@ export async function runJob(
   host: JobNode,
   due: DueRun,
   lease: OnceRun,
-  hold: RunHold,
+  claim: RunClaim,
   token: number,
 ) {
   const span = beginSpan(host.node, due)
-  const end = beginReport(
-    host,
-    due,
-    hold.record(lease.token, due.refusal ? undefined : due.basis),
-    span,
-  )
+  const end = beginReport(host, due, claim.begin(due.refusal ? undefined : due.basis), span)
   const [errors, caught]: [unknown[], unknown[]] = [[], []]
   let taken: AbortSignal | undefined
   // The argument is made in here, so that only a job which uses it keeps it on the heap.

@@ -4,7 +4,7 @@ import type { ClaimOptions, OnceRun } from '../../host/api/once-api.ts'
 
 /** The argument of a scheduled job with `withSignal`. */
 export interface ScheduledRun extends OnceRun {
-  /** The planned time. A repeat has that of the run that was cut off. */
+  /** The planned time. A repeat has that of the run that was cut off, and a made-up run the one that was missed. */
   readonly date: Date
 }
 
@@ -19,10 +19,16 @@ export interface ScheduleOptions {
   readonly noOverlap?: boolean | undefined
   /**
    * By default, another member repeats a run that a crash or a deployment has cut off; after crashes, three times at most.
-   * A member that started after the planned time passes the job only `{ date }`. False: the loss is only logged and counted.
+   * A member that started after the planned time passes the job only `{ date }`. False: the loss is only logged and counted,
+   * and no missed run is made up.
    * True: the scheduler's call also lasts until the run has ended on any member, and so gets the error of a repeat.
    */
   readonly takeOver?: boolean | undefined
+  /**
+   * If no member could start the job at a planned time, the latest missed run takes place once, unless it is later than this.
+   * The job then receives only `{ date }`. Default: one hour. With 0, missed runs are only reported.
+   */
+  readonly makeUpWithinMs?: number | undefined
   /**
    * True: the job receives `{ signal, token, date }` in place of the arguments of its scheduler. The signal aborts as for
    * `node.once`. A job that takes it and ends after the abort counts as cut off, even if it throws.

@@ -24,12 +24,6 @@ export function plannedMs(schedule: Times, nowMs: number): number {
   return Math.floor((find(schedule, nowMs) ?? nowMs + EARLY_MS) / SECOND_MS) * SECOND_MS
 }
 
-/** By how many whole seconds a scheduler is late, in milliseconds; 0 if the planned time is not a recent one. */
-export function delayMs(atMs: number, nowMs: number): number {
-  const ms = Math.floor((nowMs - atMs) / SECOND_MS) * SECOND_MS
-  return ms > 0 && ms <= LATE_MS_MAX ? ms : 0
-}
-
 /** Undefined for a call by hand, and if the schedule is unknown. */
 export function find({ atMs, next, sinceMs }: Times, nowMs: number): number | undefined {
   const latestMs = nowMs + EARLY_MS

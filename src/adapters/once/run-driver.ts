@@ -10,26 +10,33 @@
 import { HearsayError, type Millis } from '../../core/index.ts'
 import type { OnceOptions } from '../../host/api/once-api.ts'
 import { isLeaving } from '../../host/base/is-leaving.ts'
-import type { Role } from '../../host/coordination/schedules/hold.ts'
-import { jobKeyOf, NOTE_MS } from '../../host/coordination/schedules/run-notes.ts'
-import { type Failure, type HeldKey, type JobNode, loggerOf, type RunHold } from './job-node.ts'
+import { jobKeyOf } from '../../host/coordination/schedules/job-record.ts'
+import type { RunClaim } from '../../host/coordination/schedules/run-claim.ts'
+import { type Failure, type HeldKey, type JobNode, loggerOf } from './job-node.ts'
 import { beginSpan, type DueRun, fieldsOf, runJob } from './job-run.ts'
+import type { MissedRuns } from './missed-runs.ts'
 import type { ScheduleOptions } from './options.ts'
-import { type Candidate, firstState, next, type RunEvent, type RunState } from './run-state.ts'
+import {
+  type Candidate,
+  firstState,
+  next,
+  type Role,
+  type RunEvent,
+  type RunState,
+} from './run-state.ts'
 
-/** How long the key of a finished run stays taken; later ticks find the run in its history. It must exceed `NOTE_MS`. */
+/** How long the key of a finished run stays taken; later ticks find the run in its history. */
 const REMEMBERED_MS = 300_000
 /** How long a tick waits for a decision. It outlasts a stall of the council, and `once` allows half of the key's time. */
 const DECIDE_MS = REMEMBERED_MS / 2
-/** A first try that gets its key later than this also looks for its run in the history. */
-const PUNCTUAL_MS = 2000
+/** Within this time after a tick, the key of its run has not expired at any seat. */
+const RECENT_MS = REMEMBERED_MS - 60_000
 /** A tick may still begin for this time after its job was stopped. */
 const STOP_MS = 5000
 /** The key of `noOverlap` is free almost as soon as a run has ended. */
 const ALONE_TTL_MS = 1
 const DONE: RunEvent = { kind: 'done' }
 const REFUSED: RunEvent = { kind: 'refused' }
-const GRANTED: RunEvent = { kind: 'granted' }
 const REVOKED: RunEvent = { kind: 'revoked' }
 /** A free key does not show that its holder has ended, so no line may simply order a run. */
 const CHECK_FIRST =
@@ -39,6 +46,8 @@ const TEXT_BY_LOSS = {
   'keeps-failing': `a scheduled job was cut off again and again, and is given up; it may end or block its process, and ${CHECK_FIRST}`,
   unscheduled: `a scheduled job was cut off on another member, and no process that schedules it is left; ${CHECK_FIRST}`,
 }
+const REPEATED = 'a scheduled job was cut off on another member, and runs again here'
+const MADE_UP = 'a scheduled job has missed its planned time, and runs now'
 const FORGOTTEN =
   'this member was paused or had no quorum for minutes, and neither repeats nor reports a scheduled run of that time; check whether the job has done its work'
 
@@ -46,6 +55,7 @@ export interface DriverParts {
   readonly host: JobNode
   readonly options: ScheduleOptions
   readonly due: DueRun
+  readonly missed: MissedRuns
   readonly candidate: () => Candidate
   /** Runs when this member begins to wait for the run. */
   readonly onWatch?: (() => void) | undefined
@@ -57,10 +67,9 @@ export class RunDriver {
   #state: RunState
   // The first step that needs one of these comes after the event that sets it.
   #key!: HeldKey
-  /** Keeps the note of the run open, and writes to its history. */
-  #note!: RunHold
+  #claim!: RunClaim
   readonly #askedMs: Millis
-  readonly #origin: string | undefined
+  #origin: string | undefined
   /** The job, once it has begun. */
   #job: Promise<unknown> | undefined
   #stopping: Promise<unknown> | undefined
@@ -71,7 +80,7 @@ export class RunDriver {
   constructor(parts: DriverParts, role: Role) {
     this.#parts = parts
     this.#askedMs = parts.host.now()
-    this.#origin = parts.host.councilOrigin()
+    this.#origin = parts.host.schedules.councilOrigin()
     const { intervalMs = 0 } = parts.due
     this.#state = firstState(role, parts.options.takeOver ?? true, intervalMs > 0)
   }
@@ -96,7 +105,7 @@ export class RunDriver {
     if (this.#state.role === 'runs' && this.#job === undefined)
       await new Promise<void>((resolve) => {
         this.#onDecided = resolve
-        void this.#parts.host.pause(STOP_MS).then(resolve)
+        void this.#parts.host.schedules.pause(STOP_MS).then(() => resolve())
       })
     this.#isStopped = true
     await this.#job
@@ -109,8 +118,8 @@ export class RunDriver {
 
   /** Undefined for a step that asks for the key or returns it: the call of `once` then gives the next event. */
   #perform(): RunEvent | Promise<RunEvent> | undefined {
-    const { host, due, onWatch, onEnd } = this.#parts
-    const { at, role, pauseMs } = this.#state
+    const { host, due, missed, onWatch, onEnd } = this.#parts
+    const { at, past, role, pauseMs } = this.#state
     const isFirstTry = role === 'runs'
     switch (at.step) {
       case 'compare':
@@ -118,59 +127,59 @@ export class RunDriver {
       case 'ask':
         return this.#ask(false)
       case 'watch':
-        // A new hold would hide that the first try has missed news.
-        if (this.#note?.isCurrent() !== false) this.#note = host.hold(due, role)
+        this.#origin ??= host.schedules.councilOrigin()
         this.#onDecided?.()
         onWatch?.()
         return DONE
       case 'wait':
         return this.#ask(true)
       case 'pause':
-        return host.pause(pauseMs).then(() => DONE)
-      case 'read-note': {
-        const candidate = this.#isStopped && !isFirstTry ? 'not-ticked' : this.#parts.candidate()
-        const trustsKey = this.#trustsKey
-        return this.#note
-          .history()
-          .then((status) => ({ kind: 'noted', status, candidate, trustsKey }))
-      }
+        return host.schedules.pause(pauseMs).then(() => DONE)
       case 'count-start':
-        return this.#note.countStart().then(() => DONE)
+        return this.#countStart()
       case 'decline':
-        return this.#key.isLost ? DONE : this.#note.decline().then(() => DONE)
+        return this.#claim.decline().then(() => DONE)
       case 'check-lease':
         return this.#refusal() ?? DONE
       case 'claim-interval':
         return this.#claimInterval()
-      case 'repeat':
-        this.#warn('a scheduled job was cut off on another member, and runs again here')
+      case 'announce':
+        this.#warn(past === 'missed' ? MADE_UP : REPEATED)
         return DONE
       case 'run':
         return due.noOverlap ? this.#runAlone() : this.#start(this.#key.run.token)
       case 'retry':
         // The run in the way keeps its key for a moment. Asking at once would spin, and stop a simulated clock.
-        return host.pause(ALONE_TTL_MS).then(() => DONE)
+        return host.schedules.pause(ALONE_TTL_MS).then(() => DONE)
       case 'skip':
-        this.#note.markSkipped()
+        host.schedules.recordSkip(due)
         return new Promise((resolve) => resolve(due.onOverlap?.())).then(() => DONE)
       case 'report-loss':
         host.counters.lostCount++
-        this.#note.markLost()
+        this.#claim.recordLoss(due.runner, true)
         beginSpan(host.node, due)?.end('lost')
         this.#warn(TEXT_BY_LOSS[at.cause])
         return DONE
+      case 'report-missed':
+        missed.report([due.plannedMs], missed.refusalOf(due.plannedMs) ?? 'unscheduled')
+        return DONE
       case 'finish':
+        // A scheduler that prevents overlaps has left out the times during this run.
+        if (due.isRegular && due.noOverlap && this.#job !== undefined) missed.advance()
+        this.#claim.close()
+        return void this.#key.finish(at.failure)
       case 'release':
-        // A first try renews the note only while it has the key. A waiting member does so until the end.
-        if (isFirstTry) this.#note.end(at.step === 'finish')
-        return void this.#key[at.step](at.failure)
+        return void this.#key.release(at.failure)
+      case 'forget':
+        this.#warn(FORGOTTEN)
+        return void this.#key.release()
       case 'pass':
       case 'withdraw':
         return void this.#key.release()
       case 'requeue':
         return void this.#key.requeue()
       case 'end':
-        if (!isFirstTry) this.#note.end(at.isOver)
+        if (at.isOver) host.schedules.noteFinished(due, role === 'found')
         this.#onDecided?.()
         return void onEnd(at.failure, !isFirstTry)
     }
@@ -180,7 +189,7 @@ export class RunDriver {
     const { host, due } = this.#parts
     const onGranted = (key: HeldKey) => {
       this.#key = key
-      return key.keep(() => this.#handle(wait ? this.#beginTurn() : this.#beginFirstTry()))
+      return key.keep(() => this.#handle(this.#granted()))
     }
     const terms = this.#terms(REMEMBERED_MS, wait, due.signal)
     host.once(jobKeyOf(due), terms, onGranted, (failure, runner) => {
@@ -190,26 +199,33 @@ export class RunDriver {
     })
   }
 
-  #beginFirstTry(): RunEvent {
-    const { host, due } = this.#parts
-    const isLate = due.isLate || host.now() > this.#askedMs + PUNCTUAL_MS
-    // A note of its own would hide the runner that the replicas know.
-    this.#note = host.hold(due, isLate ? 'found' : 'runs')
-    return GRANTED
-  }
-
-  get #trustsKey(): boolean {
-    const { host, due } = this.#parts
-    const isRecent = !due.isLate && host.now() < this.#askedMs + NOTE_MS
-    return isRecent && host.councilOrigin() === this.#origin
-  }
-
-  #beginTurn(): RunEvent {
-    const isCurrent = this.#note.isCurrent()
-    if (!isCurrent) this.#warn(FORGOTTEN)
+  /** The votes have brought the record of the job. */
+  #granted(): RunEvent {
+    const { host, due, missed } = this.#parts
+    const isStopped = this.#isStopped && this.#state.role !== 'runs'
     // A stopped job may still report a loss.
-    const isUnfit = !isCurrent || (this.#isStopped && this.#state.takeOver)
-    return isUnfit ? { kind: 'unfit' } : GRANTED
+    if (isStopped && this.#state.takeOver) return { kind: 'unfit' }
+    this.#claim = host.schedules.claim(due, this.#key.run.token)
+    return {
+      kind: 'granted',
+      ...this.#claim.status,
+      candidate: isStopped ? 'not-ticked' : this.#parts.candidate(),
+      isRecent: !due.isLate && host.now() < this.#askedMs + RECENT_MS,
+      isSameCouncil: host.schedules.councilOrigin() === this.#origin,
+      mayMakeUp: missed.refusalOf(due.plannedMs) === undefined,
+    }
+  }
+
+  #countStart(): Promise<RunEvent> {
+    const { host, due, missed } = this.#parts
+    if (this.#state.past === 'cut-off') {
+      // An interrupted run has ended its own span.
+      if (this.#claim.status.latest?.result !== 'interrupted')
+        beginSpan(host.node, due)?.end('lost')
+      this.#claim.recordLoss(due.runner, false)
+    }
+    if (due.isRegular) missed.advance()
+    return this.#claim.countStart(() => !this.#isLeft).then(() => DONE)
   }
 
   /** Undefined if the job may begin now. */
@@ -231,7 +247,7 @@ export class RunDriver {
     const { host, due } = this.#parts
     const refusal = this.#refusal()
     if (refusal !== undefined) return refusal
-    const job = runJob(host, due, this.#key.run, this.#note, token)
+    const job = runJob(host, due, this.#key.run, this.#claim, token)
     this.#job = job
     this.#onDecided?.()
     return job

@@ -2,43 +2,47 @@
 // docs/internals/scheduled-runs.md follows a run through them, and has their table.
 //
 // Each planned time has a job key. One member gets it and runs the job; the others wait for the same key.
-// Invariant: a run that has ended *finishes* its key, which ends all waits. So a waiting member that gets the key
-// knows that the run was cut off. It repeats the run, or with `takeOver: false` reports the loss.
+// A run that has ended *finishes* its key, which ends all waits. A member that gets the key instead reads in the
+// votes what has become of the run. It repeats one that was cut off, or with `takeOver: false` reports the loss.
 
 import { HearsayError, type Millis } from '../../core/index.ts'
 import { codeOf } from '../../host/base/thrown.ts'
-import type { Role } from '../../host/coordination/schedules/hold.ts'
-import type { RunStatus } from '../../host/coordination/schedules/run-notes.ts'
+import type { RunRow } from '../../host/coordination/schedules/job-record.ts'
+import type { RunStatus } from '../../host/coordination/schedules/run-claim.ts'
 import type { Failure } from './job-node.ts'
+
+/** `runs`: the run begins here. `waits`: this member saw it begin elsewhere. `found`: it has it only from the job's record. */
+export type Role = 'runs' | 'waits' | 'found'
 
 export type Step =
   // Without the key.
   | { readonly step: 'compare' | 'ask' | 'watch' | 'wait' | 'pause' }
   | { readonly step: 'end'; readonly isOver: boolean; readonly failure?: Failure | undefined }
   // With the key.
-  | { readonly step: 'read-note' | 'count-start' | 'check-lease' | 'claim-interval' }
-  | { readonly step: 'repeat' | 'run' | 'retry' | 'skip' }
+  | { readonly step: 'count-start' | 'check-lease' | 'claim-interval' }
+  | { readonly step: 'announce' | 'run' | 'retry' | 'skip' | 'report-missed' }
   | { readonly step: 'report-loss'; readonly cause: LossCause }
   | { readonly step: 'decline'; readonly failure?: Failure }
   // Returning the key.
   | { readonly step: 'finish' | 'release'; readonly failure?: Failure | undefined }
-  | { readonly step: 'pass' | 'withdraw' | 'requeue' }
+  | { readonly step: 'pass' | 'withdraw' | 'requeue' | 'forget' }
 
 export type LossCause = 'no-take-over' | 'keeps-failing' | 'unscheduled'
 
-interface Noted {
-  readonly kind: 'noted'
-  readonly status: RunStatus
+interface Granted extends RunStatus {
+  readonly kind: 'granted'
   readonly candidate: Candidate
-  /** A finished run would still have its key: the tick is recent, and the council has lost no keys since. */
-  readonly trustsKey: boolean
+  /** A finished run would still have its key, unless the council has lost it. */
+  readonly isRecent: boolean
+  /** No roll call has founded the council since the tick, so it has lost nothing. */
+  readonly isSameCouncil: boolean
+  readonly mayMakeUp: boolean
 }
 
 export type RunEvent =
-  | { readonly kind: 'granted' }
-  /** This member has the key, and must not react: its job was stopped, or it may have missed the end of the run. */
+  | Granted
+  /** This member has the key, and must not react, since its job was stopped. */
   | { readonly kind: 'unfit' }
-  | Noted
   /** The step has completed; or its interval or the key of `noOverlap` was not to be had. */
   | { readonly kind: 'done' | 'refused' | 'interrupted' }
   /** The job may not begin, since its key is lost or the node leaves. */
@@ -55,22 +59,19 @@ export interface RunState {
   readonly role: Role
   readonly takeOver: boolean
   readonly hasInterval: boolean
-  /** Whether the job may have begun before, on any member. */
-  readonly isRepeat: boolean
+  /** `cut-off`: the last attempt may have begun. `repeat`: only an earlier one has. `missed`: no member could start it in time. */
+  readonly past: 'none' | 'missed' | 'repeat' | 'cut-off'
   /** The run's starts at this member's last turn, how often it has passed its turn since, and for how long. */
   readonly starts: number
   readonly passes: number
   readonly pauseMs: Millis
 }
 
-/**
- * No member knows who else waits for the key. So a worse candidate for the repeat first passes some turns to better
- * ones. A pause must stay below a minute, the time by which the key of a finished run outlasts its note.
- */
+/** No member knows who else waits for the key. So a worse candidate for the repeat first passes some turns to better ones. */
 const PASSES = {
   /** Its scheduler has fired, so it has the arguments for the job. */
   ticked: { count: 0, pauseMs: 0 },
-  /** It got the job after the planned time. */
+  /** It got the job after the planned time, or could not start it then. */
   'started-later': { count: 1, pauseMs: 2000 },
   /** It had the job at the planned time and got no tick, so it does not schedule the job, and never repeats it. */
   'not-ticked': { count: 6, pauseMs: 30_000 },
@@ -87,7 +88,7 @@ const TOO_LATE =
 
 export function firstState(role: Role, takeOver: boolean, hasInterval: boolean): RunState {
   const at: Step = { step: role === 'runs' ? 'compare' : 'watch' }
-  return { at, role, takeOver, hasInterval, isRepeat: false, starts: 0, passes: 0, pauseMs: 0 }
+  return { at, role, takeOver, hasInterval, past: 'none', starts: 0, passes: 0, pauseMs: 0 }
 }
 
 export function next(state: RunState, event: RunEvent): RunState {
@@ -95,12 +96,9 @@ export function next(state: RunState, event: RunEvent): RunState {
   const to = (at: Step, changes?: Partial<RunState>) => Object.assign({}, state, changes, { at })
   switch (event.kind) {
     case 'granted':
-      // A tick also finds the key free if the run was cut off before.
-      return to({ step: 'read-note' })
+      return afterGrant(state, event)
     case 'unfit':
       return to({ step: 'withdraw' })
-    case 'noted':
-      return afterNote(state, event)
     case 'revoked':
       return to({ step: 'decline' })
     case 'done':
@@ -124,14 +122,14 @@ export function next(state: RunState, event: RunEvent): RunState {
         return to({ step: 'watch' }, { role: 'waits', starts: 0, passes: 0 })
       if (state.at.step === 'pass') return to({ step: 'pause' })
       // After `wait`, `requeue` or `finish`, the key is finished. After `withdraw`, the run may still be open.
-      return to({ step: 'end', isOver: state.at.step !== 'withdraw' })
+      return to({ step: 'end', isOver: state.at.step !== 'withdraw' && state.at.step !== 'forget' })
     case 'rejected':
       return to(endAfterRejection(state, event.error, event.isCancelled))
   }
 }
 
 /** The step that follows one that has completed. */
-function stepAfter({ at, role, hasInterval, isRepeat }: RunState) {
+function stepAfter({ at, role, hasInterval, past }: RunState) {
   switch (at.step) {
     case 'compare':
       return 'ask'
@@ -141,13 +139,13 @@ function stepAfter({ at, role, hasInterval, isRepeat }: RunState) {
     case 'count-start':
       return 'check-lease'
     case 'check-lease':
-      if (isRepeat) return 'repeat'
+      if (past !== 'none') return 'announce'
       return role === 'runs' && hasInterval ? 'claim-interval' : 'run'
     case 'claim-interval':
-    case 'repeat':
+    case 'announce':
     case 'retry':
       return 'run'
-    default: // `run`, `skip` and `report-loss`
+    default: // `run`, `skip`, `report-loss` and `report-missed`
       return 'finish'
   }
 }
@@ -158,46 +156,55 @@ function stepAfterRefusal({ at, role }: RunState) {
   return role === 'runs' ? 'skip' : 'retry'
 }
 
-/** `isOver` closes the note of the run. While that is open, any member may find the run, and wait for it again. */
+/** `isOver`: the key is finished. Otherwise this member may find the run in the record, and wait for it again. */
 function endAfterRejection(state: RunState, error: unknown, isCancelled: boolean): Step {
   // The run has ended on another member, with an error.
   if (codeOf(error) === 'HEARSAY_JOB_FAILED') return { step: 'end', isOver: true }
   // No decision, as without a quorum. Another member may still run this tick.
   if (state.role === 'runs') return { step: 'end', isOver: false, failure: { error } }
   if (isCancelled || STOP_CODES.includes(codeOf(error))) return { step: 'end', isOver: false }
-  // `once` gives up after three interrupted repeats here. The counts in the note limit any further ones.
+  // `once` gives up after three interrupted repeats here. The counts in the record limit any further ones.
   return { step: 'end', isOver: false, failure: { error } }
 }
 
-function afterNote(state: RunState, { status, candidate, trustsKey }: Noted): RunState {
-  // The seats may lack its end after a stall.
-  if (status.isOver) return { ...state, at: { step: 'finish' } }
-  const seemsNew = state.role === 'runs' && status.runner === undefined
-  // The free key shows that no run has finished. One may have been cut off, which only `takeOver` may repeat.
-  const mayHaveRun = status.mayHaveRun && !(trustsKey && state.takeOver)
+function afterGrant(state: RunState, granted: Granted): RunState {
+  const { latest, mayBeDropped, isRecent, isSameCouncil } = granted
+  const isFirstTry = state.role === 'runs'
   // A tick of a slow clock looks punctual. Later runs prove nothing then, since their clock may have been far ahead.
-  if ((seemsNew && mayHaveRun) || (state.role === 'runs' && status.hasRun)) {
+  const mayBeOver = latest ? latest.isOver : mayBeDropped && !(isRecent && isSameCouncil)
+  if (mayBeOver) {
     const error = new HearsayError('HEARSAY_TIMEOUT', TOO_LATE, { reason: 'busy' })
-    return { ...state, at: { step: 'finish', failure: { error } } }
+    return { ...state, at: { step: 'finish', failure: isFirstTry ? { error } : undefined } }
   }
-  // The run has ended behind a partition that outlasted its key. Only the history has that end.
-  if (status.hasRun) return { ...state, at: { step: 'finish' } }
-  // A member that has waited cannot trust a note without starts: its replicas may have ended with the runner.
-  const isUnbegun =
-    status.starts === status.declined && (state.role === 'runs' || status.starts > 0)
-  const isRepeat = !isUnbegun || status.starts > 1
-  if (state.takeOver || isUnbegun) return takeTurn({ ...state, isRepeat }, status, candidate)
-  return { ...state, at: { step: 'report-loss', cause: 'no-take-over' } }
+  // The record drops only runs that are over.
+  if (!latest && state.role === 'found') return { ...state, at: { step: 'withdraw' } }
+  if (!latest && !isFirstTry && !isRecent) return { ...state, at: { step: 'forget' } }
+  const past = pastOf(granted, isFirstTry)
+  if (past === 'missed' && !granted.mayMakeUp) return { ...state, at: { step: 'report-missed' } }
+  if (past === 'cut-off' && !state.takeOver)
+    return { ...state, at: { step: 'report-loss', cause: 'no-take-over' } }
+  return takeTurn({ ...state, past }, latest, granted.candidate)
+}
+
+function pastOf({ latest, isSameCouncil }: Granted, isFirstTry: boolean): RunState['past'] {
+  // The holder that this member has waited for may have ended together with the seats that had its start.
+  if (latest === undefined) return isFirstTry || isSameCouncil ? 'none' : 'cut-off'
+  if (latest.result === 'due') return isFirstTry ? 'none' : 'missed'
+  if (latest.result !== 'declined') return 'cut-off'
+  return latest.attempt > 1 ? 'repeat' : 'none'
 }
 
 /** Whether the member that has the key starts the job, passes its turn, or gives the run up. */
-function takeTurn(state: RunState, { starts, leaves }: RunStatus, candidate: Candidate): RunState {
+function takeTurn(state: RunState, latest: RunRow | undefined, candidate: Candidate): RunState {
+  const { attempt: starts = 0, leaves = 0 } = latest ?? {}
   if (starts - leaves > CRASH_REPEATS_MAX || starts > REPEATS_MAX)
     return { ...state, at: { step: 'report-loss', cause: 'keeps-failing' } }
   // After another member's start, better candidates may be waiting again.
   const passes = starts === state.starts ? state.passes : 0
   const { count, pauseMs } = PASSES[candidate]
   if (passes < count) return { ...state, starts, passes: passes + 1, pauseMs, at: { step: 'pass' } }
+  if (candidate === 'not-ticked' && state.past === 'missed')
+    return { ...state, at: { step: 'report-missed' } }
   if (candidate === 'not-ticked')
     return { ...state, at: { step: 'report-loss', cause: 'unscheduled' } }
   return { ...state, starts, passes, at: { step: 'count-start' } }

@@ -13,6 +13,9 @@ interface Call {
 }
 
 export interface Schedule extends Times {
+  /** The times at which all processes are sure to get a tick, as whole seconds. Undefined if those are unknown. */
+  readonly planned?: Next | undefined
+  readonly isStopped?: () => boolean
   /** The scheduler starts no run while another one is at work. */
   readonly noOverlap?: boolean
   readonly onOverlap?: () => unknown
@@ -31,6 +34,9 @@ export interface CronJob {
   readonly waitForCompletion?: boolean
   /** Only its timer sets this. */
   readonly lastExecution?: Date | null
+  /** Version 3 calls it `running`. */
+  readonly isActive?: boolean
+  readonly running?: boolean
   readonly cronTime: {
     readonly source: unknown
     readonly realDate?: boolean
@@ -46,7 +52,8 @@ interface CronerJob extends IntervalJob {
     readonly protect?: boolean | ((job: CronerJob) => unknown)
     readonly interval?: number
     readonly maxRuns?: number
-    readonly startAt?: unknown
+    readonly startAt?: { readonly getTime: () => number }
+    readonly stopAt?: { readonly getTime: () => number }
     readonly timezone?: string
     readonly utcOffset?: number
   }
@@ -67,7 +74,12 @@ export interface NodeCronRules {
 
 interface NodeCronContext {
   readonly date: Date
-  readonly task?: { readonly runner?: NodeCronRules; readonly timezone?: string }
+  readonly task?: {
+    readonly runner?: NodeCronRules
+    readonly timezone?: string
+    readonly timeMatcher?: { readonly getNextMatch: (after: Date) => Date }
+    readonly getStatus?: () => string
+  }
 }
 
 /** The schedule of the first of these values that comes from a known scheduler. */
@@ -98,15 +110,46 @@ function ofCroner(job: CronerJob, call: Call): Schedule {
   const next: Next = (afterMs) => copy.nextRun(new Date(afterMs))?.getTime()
   const hasInterval = interval > 1 && typeof plan === 'string'
   const isAligned = hasInterval && Boolean(startAt) && countsFromStartAt(job, call.nowMs)
+  const isStopped = () => Boolean(job._states?.paused || job._states?.kill)
+  const everyMs = hasInterval ? interval * 1000 : 0
   return {
     next,
-    sinceMs: job._states?.paused || job._states?.kill ? undefined : call.sinceMs,
+    planned: hasInterval && !isAligned ? undefined : plannedByCroner(job, next, everyMs),
+    isStopped,
+    sinceMs: isStopped() ? undefined : call.sinceMs,
     isLocal: !timezone && typeof utcOffset !== 'number',
     ...(isAligned ? ofInterval(job, next, call) : {}),
     noOverlap: Boolean(protect),
     onOverlap: () => typeof protect === 'function' && protect(job),
-    intervalMs: hasInterval && !isAligned ? interval * 1000 : 0,
+    intervalMs: isAligned ? 0 : everyMs,
     runsMax: typeof plan === 'string' ? maxRuns : undefined,
+  }
+}
+
+/** The versions differ in what an interval does at a time that the pattern excludes, so the known times end there. */
+function plannedByCroner({ options }: CronerJob, next: Next, everyMs: number): Next {
+  const startMs = Math.floor((options.startAt?.getTime() ?? 0) / 1000) * 1000
+  const stopMs = options.stopAt?.getTime() ?? Number.POSITIVE_INFINITY
+  const byInterval: Next = (afterMs) => {
+    const atMs = startMs + everyMs * (Math.floor((afterMs - startMs) / everyMs) + 1)
+    return next(atMs - 1) === atMs ? atMs : undefined
+  }
+  return wholeSeconds((afterMs) => {
+    const atMs = (everyMs > 0 ? byInterval : next)(afterMs)
+    return atMs !== undefined && atMs < stopMs ? atMs : undefined
+  })
+}
+
+/** Schedulers throw if a pattern has no further time. */
+function wholeSeconds(next: Next): Next {
+  return (afterMs) => {
+    try {
+      const atMs = next(Math.floor(afterMs))
+      const secondMs = atMs === undefined ? afterMs : plannedMs({ atMs }, atMs)
+      return secondMs > afterMs ? secondMs : undefined
+    } catch {
+      return undefined
+    }
   }
 }
 
@@ -122,7 +165,15 @@ function ofNodeCron({ date, task }: NodeCronContext): Schedule {
   checkAppVersion('node-cron')
   const { noOverlap = false, maxExecutions } = task?.runner ?? {}
   const isLocal = task !== undefined && !task.timezone
-  return { atMs: date.getTime(), isLocal, noOverlap, runsMax: maxExecutions || undefined }
+  const matcher = task?.timeMatcher
+  return {
+    atMs: date.getTime(),
+    planned: matcher && wholeSeconds((ms) => matcher.getNextMatch(new Date(ms)).getTime()),
+    isStopped: () => ['stopped', 'destroyed'].includes(task?.getStatus?.() ?? ''),
+    isLocal,
+    noOverlap,
+    runsMax: maxExecutions || undefined,
+  }
 }
 
 function ofCron(job: CronJob, call: Call): Schedule {
@@ -139,5 +190,13 @@ function ofCron(job: CronJob, call: Call): Schedule {
   const ownZone = Intl.DateTimeFormat().resolvedOptions().timeZone
   const isLocal = typeof utcOffset !== 'number' && (timeZone ?? ownZone) === ownZone
   const sinceMs = Number(job.lastExecution) > call.sinceMs + EARLY_MS ? call.sinceMs : undefined
-  return { next, sinceMs, isLocal, noOverlap: waitForCompletion }
+  const isStopped = () => (job.isActive ?? job.running) === false
+  return {
+    next,
+    planned: wholeSeconds(next),
+    isStopped,
+    sinceMs,
+    isLocal,
+    noOverlap: waitForCompletion,
+  }
 }

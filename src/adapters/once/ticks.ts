@@ -7,7 +7,7 @@
 
 import { HearsayError } from '../../core/index.ts'
 import { configError } from '../../host/base/texts.ts'
-import type { Run } from '../../host/coordination/schedules/job-record.ts'
+import type { RunRow } from '../../host/coordination/schedules/job-record.ts'
 import { find, LATE_MS_MAX, plannedMs } from './planned-time.ts'
 import { type Schedule, scheduleOf } from './schedules.ts'
 
@@ -19,9 +19,11 @@ interface Verdict {
 interface Tick extends Pick<Verdict, 'refusal'> {
   readonly plannedMs: number
   readonly isLate: boolean
+  /** It belongs to the schedule, and was not made by hand. */
+  readonly isRegular: boolean
   readonly basis?: string
   /** Receives the latest runs of other members. */
-  readonly judge?: (runs: readonly Run[]) => Verdict
+  readonly judge?: (runs: readonly RunRow[]) => Verdict
 }
 
 const UNKNOWN = 'unknown'
@@ -59,8 +61,12 @@ export class Ticks {
     // A call by hand gets the present second, so that it has a key of its own.
     const atMs = regularMs ?? plannedMs({}, nowMs)
     this.latestMs = Math.max(this.latestMs, atMs)
-    const tick = { plannedMs: atMs, isLate: nowMs - atMs > LATE_MS_MAX }
-    const strays = (runs: readonly Run[]) =>
+    const tick = {
+      plannedMs: atMs,
+      isLate: nowMs - atMs > LATE_MS_MAX,
+      isRegular: regularMs !== undefined,
+    }
+    const strays = (runs: readonly RunRow[]) =>
       runs.some((run) => run.plannedMs === atMs)
         ? []
         : runs.filter((run) => run.plannedMs > previousMs)
@@ -89,7 +95,7 @@ export class Ticks {
   }
 
   /** One such tick may only be late, as behind a wrapper that hides its scheduler. Two in a row have another schedule. */
-  #judgeUnknown(strays: readonly Run[], previousMs: number, atMs: number): Verdict {
+  #judgeUnknown(strays: readonly RunRow[], previousMs: number, atMs: number): Verdict {
     const stray = strays.find(({ basis }) => basis === UNKNOWN)
     if (stray === undefined) return {}
     const isAgain = this.#strayMs === previousMs
@@ -100,7 +106,7 @@ export class Ticks {
     return { refusal: configError(`${text}; ${advice}`) }
   }
 
-  #judgeZone(strays: readonly Run[], { next }: Schedule): Verdict {
+  #judgeZone(strays: readonly RunRow[], { next }: Schedule): Verdict {
     const stray = strays.find(
       ({ basis, plannedMs: ms }) =>
         basis !== undefined && basis !== UNKNOWN && basis !== zoneAt(ms) && next?.(ms - 1) !== ms,

@@ -19,6 +19,16 @@ export interface JobRun {
   readonly errorType?: string
 }
 
+/** Planned times in a row at which no member could start the job, and whose runs were not made up. */
+export interface MissedRuns {
+  /** The number of these times, as far as they were stored. */
+  readonly count: number
+  /** The latest of these times, as Unix time. */
+  readonly plannedMs: number
+  /** When a member found that, as Unix time. */
+  readonly foundMs: number
+}
+
 /** The latest runs of a scheduled job, on any member. */
 export interface JobHistory {
   /** When a member first scheduled the job, as Unix time. */
@@ -29,4 +39,6 @@ export interface JobHistory {
   readonly lastSuccess?: JobRun
   /** The last run that failed, was interrupted or was lost. */
   readonly lastFailure?: JobRun
+  /** The last runs that were missed, and not made up. */
+  readonly missed?: MissedRuns
 }

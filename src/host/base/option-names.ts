@@ -9,7 +9,15 @@ const WRITE = ['acks', 'timeoutMs'] as const
 const CLAIM = ['quorum', 'ttlMs', 'timeoutMs', 'signal'] as const
 const MESSAGE = ['headers', 'timeoutMs', 'signal'] as const
 const REQUEST = ['codec', 'schema', 'answer', ...MESSAGE] as const
-const SCHEDULE = ['quorum', 'noOverlap', 'takeOver', 'leaseMs', 'onSkip', 'withSignal'] as const
+const SCHEDULE = [
+  'quorum',
+  'noOverlap',
+  'takeOver',
+  'makeUpWithinMs',
+  'leaseMs',
+  'onSkip',
+  'withSignal',
+] as const
 const WAITING = ['timeoutMs', 'signal'] as const
 const WINDOW_STORE = ['resetExpiryOnChange', 'whenLate'] as const
 const WATCH = ['prefix', 'initial', 'signal'] as const

@@ -44,7 +44,8 @@ import { Once } from './once.ts'
 import { HandlerSets } from './ownership/handler-sets.ts'
 import { Ownership } from './ownership/ownership.ts'
 import { Shards } from './ownership/shards.ts'
-import { OpenRuns } from './schedules/open-runs.ts'
+import { JobRecords } from './schedules/job-records.ts'
+import { Schedules } from './schedules/schedules.ts'
 import { Singletons } from './singleton.ts'
 
 export interface CoordinationParts
@@ -84,7 +85,7 @@ export class Coordination implements Part {
   readonly singletons: Singletons
   readonly leases: Leases
   readonly council: Council
-  readonly openRuns: OpenRuns
+  readonly schedules: Schedules
   /** The last step before this node is ready. It never rejects. */
   readonly inheritClaims: () => Promise<void>
   readonly #parts: CoordinationParts
@@ -112,7 +113,7 @@ export class Coordination implements Part {
     this.tables = new Tables(this.host)
     const isCutOff = () => isApart(this.council.state)
     this.counts = new Counts({ ...parts, tables: this.tables, isCutOff })
-    const { inherit, leases } = makeLeases(this.host, parts)
+    const { inherit, jobs, leases } = makeLeases(this.host, parts)
     this.inheritClaims = inherit
     paths.onChange((name) => leases.voter.memberChanged(name, false))
     activity.council = () => reportOf(leases.council, parts.allowsSplit)
@@ -129,9 +130,16 @@ export class Coordination implements Part {
     this.leases = leases
     this.council = leases.council
     this.#parts = parts
-    this.openRuns = new OpenRuns(this.tables, parts.rows, leases)
-    const { histories } = this.openRuns
-    activity.jobs.histories = histories.reports
+    const { budget, client, council } = leases
+    this.schedules = new Schedules({
+      budget,
+      client,
+      council,
+      host: this.host,
+      records: jobs,
+      rows: parts.rows,
+    })
+    activity.jobs.histories = this.schedules.reports
     this.#trustee = new Trustee({
       config,
       showsExits: leases.showsExits,
@@ -141,7 +149,7 @@ export class Coordination implements Part {
       report: (claim, isWanted) => void leases.reports.send(claim, isWanted),
       isConnected: (name) => Number.isFinite(parts.links.silentMs(name)),
       isLeaving: () => leases.pauses.ended !== undefined,
-      onRecords: (records) => histories.receiveDeparted(records),
+      onRecords: (records) => this.schedules.receiveDeparted(records),
     })
     this.once = new Once(leases, activity)
     this.singletons = new Singletons({
@@ -192,6 +200,7 @@ export class Coordination implements Part {
 
   /** Asks jobs to stop, and begins to hand the rows of this node over. */
   enterFinishing(limits: LeaveLimits): void {
+    this.schedules.leave()
     this.leases.enterFinishing(limits)
     this.council.leave()
     this.counts.shares.stop()
@@ -205,7 +214,7 @@ export class Coordination implements Part {
     const members = this.#trusteeCandidates()
     if (members.size === 0) return
     const { processId } = this.host
-    const records = (keys?: readonly string[]) => this.openRuns.histories.writeDeparted(keys)
+    const records = this.schedules.writeDeparted.bind(this.schedules)
     this.#lifeline = new Lifeline({ ...remains(), members, processId, records, wire: links.wire })
   }
 
@@ -340,13 +349,14 @@ function makeLeases(host: CoordinationHost, parts: CoordinationParts) {
   const { writes } = parts.messenger
   const traces = new Traces(host.clock, host.processId, () => ++claims.version)
   const unreported = new UnreportedRuns({ host, claims, traces })
-  const records = new ClaimRecords({ host, claims, runs, traces, unreported })
+  const jobs = new JobRecords(host, () => ++claims.version)
+  const records = new ClaimRecords({ host, claims, jobs, runs, traces, unreported })
   const onColdStart = () => parts.rows.resumeAfterFullStop()
   const onMerge = () => announceMerge(parts.commands)
   const council = new Council({ ...parts, onColdStart, onMerge, host, attendance, records, tokens })
   const onRestored = () => council.shareRestored()
   storeClaims({ clock: host.clock, rows: parts.rows, claims, tokens, onRestored })
-  const voter = new Voter({ host, claims, council, runs, tokens, traces, unreported, writes })
+  const voter = new Voter({ host, claims, council, jobs, runs, tokens, traces, unreported, writes })
   const leases = new Leases({
     ...parts,
     host: { ...host, ready: parts.ready },
@@ -358,5 +368,5 @@ function makeLeases(host: CoordinationHost, parts: CoordinationParts) {
     writes,
     showsExits,
   })
-  return { leases, inherit: () => inheritClaims({ claims, council, host }) }
+  return { jobs, leases, inherit: () => inheritClaims({ claims, council, host, jobs }) }
 }

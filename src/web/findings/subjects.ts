@@ -4,7 +4,7 @@ import type { Finding } from '../../agent/http/shapes.ts'
 
 /** The subjects of the page Requests and jobs, with the names of their findings. */
 const CHECKS_BY_SUBJECT = {
-  jobs: ['job-error', 'jobs', 'lease', 'schedule', 'skipped', 'unscheduled'],
+  jobs: ['job-error', 'jobs', 'lease', 'schedule', 'missed', 'skipped', 'unscheduled'],
   locks: ['locks', 'lock-wait', 'lock-ttl'],
   requests: ['request', 'handler', 'shedding'],
   listeners: ['listener', 'reader'],

@@ -6,6 +6,7 @@ import { runOnce } from '../../../src/adapters/once.ts'
 import { FileContents } from '../../../src/core/index.ts'
 import { Store } from '../../../src/core/state/store.ts'
 import { encodeMessage } from '../../../src/core/wire/index.ts'
+import { schedulesOf } from '../../../src/host/coordination/schedules/schedules.ts'
 import type { Fault } from '../../../src/host/reports/faults/fault-table.ts'
 import { ignore, type Scene } from './stage.ts'
 
@@ -364,6 +365,23 @@ export const SCENES: Readonly<Record<Fault, Scene>> = {
       void runOnce(n3, 'report', hang, { noOverlap: true })(tickOf(1))
       await cluster.run(1000)
       return { step: (at) => skips(tickOf(2 + at)), end: () => end() }
+    },
+  },
+  missed: {
+    finding: /^the job report has missed 1 run up to /,
+    async begin({ cluster, n3 }) {
+      const plannedMs = Math.ceil(schedulesOf(n3).wallMs() / 1000) * 1000 + 5000
+      const getNextMatch = (after: Date) => new Date(Number(after) < plannedMs ? plannedMs : 0)
+      const task = { timezone: 'UTC', timeMatcher: { getNextMatch } }
+      const n4 = cluster.start('n4')
+      const date = new Date(plannedMs - 5000)
+      await cluster.complete(
+        runOnce(n4, 'report', (_: object) => {})({ date, triggeredAt: date, task }),
+      )
+      await cluster.complete(n4.leave())
+      await cluster.run(6000)
+      const stays = runOnce(n3, 'report', (_: object) => {}, { takeOver: false })
+      return { end: () => stays(tickOf(1)) }
     },
   },
   unscheduled: {

@@ -4,7 +4,7 @@
 import { afterEach, expect, test, vi } from 'vitest'
 import { runOnce, type ScheduledRun, type ScheduleOptions } from '../../../src/adapters/once.ts'
 import type { Node } from '../../../src/host/api/node-api.ts'
-import { OpenRuns } from '../../../src/host/coordination/schedules/open-runs.ts'
+import { JobRecords } from '../../../src/host/coordination/schedules/job-records.ts'
 import { ON_LEASE } from '../../../src/host/reports/activity/jobs.ts'
 import { collectGarbage } from '../../v8.ts'
 import { loggerTo, settled } from './rig.ts'
@@ -123,15 +123,19 @@ test('later members leave a run alone that goes on and finishes', async () => {
 })
 
 test.each([1, 3.9, 5.1])(
-  'a finished run whose note stays open is not repeated by a member that starts %d minutes later',
+  'a finished run whose end comes without its record is not repeated by a member that starts %d minutes later',
   async (minutes) => {
     await using rig = await rigWith(TAKE_OVER, 1000)
-    const { hold } = OpenRuns.prototype
-    vi.spyOn(OpenRuns.prototype, 'hold').mockImplementationOnce(function (this: OpenRuns, ...args) {
-      const held = hold.apply(this, args)
-      return held && Object.assign(held, { end: held.end.bind(held, false) })
+    const { sentWith } = JobRecords.prototype
+    vi.spyOn(JobRecords.prototype, 'sentWith').mockImplementation(function (this: JobRecords, all) {
+      return sentWith.call(
+        this,
+        all.filter((one) => 'job' in one),
+      )
     })
     await rig.begin(['n1'])
+    await rig.cluster.run(2000)
+    rig.cluster.kill('n1')
     await rig.cluster.run(minutes * MINUTE_MS)
     rig.schedule(rig.cluster.start('late'))
     await rig.cluster.run(3 * MINUTE_MS)

@@ -30,6 +30,7 @@ import { limits } from './limits.ts'
 import { locks } from './locks.ts'
 import { longRuns } from './long-runs.ts'
 import { members } from './members.ts'
+import { missedRuns } from './missed-runs.ts'
 import { owners } from './owners.ts'
 import { paths } from './paths.ts'
 import { presence } from './presence.ts'
@@ -84,6 +85,7 @@ export const WORKLOADS: Readonly<Record<string, MakeWorkload>> = {
   quotas,
   rewrites,
   'cut-off-holders': cutOffHolders,
+  'missed-runs': missedRuns,
 }
 
 const OF_JOBS = ['jobs', 'singletons', 'locks', 'owners', 'limits', 'quorums', 'handles', 'shards']
@@ -95,6 +97,7 @@ const USUAL = Object.keys(WORKLOADS).filter(
       ...OF_DEPLOYMENTS,
       'slow-member',
       'histories',
+      'missed-runs',
       'handovers',
       ...OF_WRITES,
       'effects',
@@ -123,6 +126,7 @@ const GROUPS = {
     drawHistoryPlan,
     ['histories', 'jobs', 'singletons', 'locks', 'channels', 'limits'],
   ],
+  'missed-runs': [drawHistoryPlan, ['missed-runs']],
   causality: [drawSmallPlan, OF_WRITES],
   stored: [drawStorePlan, ['stored']],
   quotas: [drawQuotaPlan, ['quotas']],
@@ -140,6 +144,7 @@ export const NAMED_GROUPS: readonly Group[] = [
   'effects',
   'histories',
   'mixed-histories',
+  'missed-runs',
   'slow-member',
   'slow-start',
   'failed-start',
@@ -172,7 +177,7 @@ export function groupsOf(seed: number): readonly Group[] {
       'stored',
       'quotas',
       history,
-      seed % 2 === 1 ? 'lost-commits' : undefined,
+      seed % 2 === 1 ? 'lost-commits' : 'missed-runs',
     ] as const
   ).filter((group) => group !== undefined)
 }

@@ -1,5 +1,5 @@
 // Compares one answer of `jobHistory` with what really happened. Its excuses are the limits that
-// `docs/guide/job-history.md` names.
+// `docs/guarantees/jobs.md` names.
 //
 // Each run that an answer shows must be real, under any fault. Outside outages the answer must also be
 // current: it has each run and each end that the runner had time to report.

@@ -1,14 +1,24 @@
-// The scheduled jobs of this process that look for open runs. It refers to them weakly, so a job that the
+// The scheduled jobs of this process that look for open and missed runs. It refers to them weakly, so a job that the
 // application has dropped is freed. New jobs are kept for a while: a scheduler drops a job whose only date
 // has passed, and its run may still need a repeat.
 
 import { BoundedMap } from '../../../core/base/bounded-map.ts'
 import type { Millis } from '../../../core/index.ts'
-import { JOBS_MAX, type PlannedRun } from './run-notes.ts'
+import type { PlannedRun } from './job-record.ts'
+import { JOBS_MAX } from './job-records.ts'
+
+export interface Review {
+  /** The record may lack the runs of these times, so the seats must be asked first. */
+  readonly needsFresh: boolean
+  /** The next planned time, as Unix time. */
+  readonly nextMs: Millis | undefined
+}
 
 export interface Follower {
   /** Receives each open run of its job, again and again. */
   found(run: PlannedRun): void
+  /** Looks for planned times that have passed without a run. `isFresh`: a quorum has just sent the job's record. */
+  review(isFresh: boolean): Review
 }
 
 const NEW_MS = 10_000
@@ -35,6 +45,10 @@ export class Followers {
   /** The newest follower that the application has not dropped. */
   of(job: string): Follower | undefined {
     return this.#livingOf(job).at(-1)?.deref()
+  }
+
+  countOf(job: string): number {
+    return this.#livingOf(job).length
   }
 
   jobs(): readonly string[] {

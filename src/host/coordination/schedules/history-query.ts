@@ -1,46 +1,39 @@
-// Answers `jobHistory`: asks the three owners of a job for their records, and merges those with the own one.
+// Answers `jobHistory`: reads the record of a job from the seats.
 
-import { HearsayError } from '../../../core/index.ts'
+import { backOffMs } from '../../../core/base/back-off.ts'
+import { HearsayError, type Millis } from '../../../core/index.ts'
 import type { JobHistory } from '../../api/history-api.ts'
 import type { Waiting } from '../../api/waiting-api.ts'
 import { wait } from '../../base/async/waiting.ts'
 import { CallTable } from '../../base/call-table.ts'
-import { listOf, textOf } from '../../base/fields.ts'
 import { namedError } from '../../base/named-error.ts'
 import { checkOptions } from '../../base/option-names.ts'
-import { FEW } from '../base/roster.ts'
-import { ASK_MS } from '../base/times.ts'
-import { KEY_LENGTH_MAX } from '../leases/protocol/claim-messages.ts'
-import { type HistoryHost, historiesOf } from './history-reports.ts'
-import type { JobRecord, Run } from './job-record.ts'
-import { readRecord, writeRecord } from './record-format.ts'
-import { REPLICAS } from './run-notes.ts'
-import type { ScheduleTable } from './schedule-table.ts'
+import { PAUSE_MS_MAX, PAUSE_MS_MIN } from '../base/times.ts'
+import { isLasting, lacksVoters } from '../council/state.ts'
+import { type HistoryParts, historiesOf } from './history-reports.ts'
+import type { RecordExchange } from './record-exchange.ts'
 
-const REQUEST = 'hearsay:schedule-history'
 /** The default time limit of a read, which includes the join. */
 const READ_MS = 10_000
 const CUT_OFF =
   'most voters are silent, so the runs of this job may be known only behind a partition; check the network, or ask another member'
 
-export class HistoryQuery {
-  /** Asks the owners of a job, and rejects if none answers. */
-  readonly read: (job: string, options: Waiting) => Promise<JobHistory | undefined>
-  readonly #host: HistoryHost
-  readonly #table: ScheduleTable
+export interface HistoryQueryParts extends HistoryParts {
+  readonly exchange: RecordExchange
+  readonly pause: (ms: Millis) => Promise<unknown>
+}
 
-  constructor(host: HistoryHost, table: ScheduleTable) {
-    this.#host = host
-    this.#table = table
-    this.read = new CallTable(host.limits, 'jobHistory').counted(this.#read.bind(this))
-    host.onRequest(REQUEST, async ({ text }) => {
-      const record = await this.#readHere(textOf(JSON.parse(text), KEY_LENGTH_MAX))
-      return record ? [writeRecord(record, host.clock.now())] : []
-    })
+export class HistoryQuery {
+  readonly read: (job: string, options: Waiting) => Promise<JobHistory | undefined>
+  readonly #parts: HistoryQueryParts
+
+  constructor(parts: HistoryQueryParts) {
+    this.#parts = parts
+    this.read = new CallTable(parts.host.limits, 'jobHistory').counted(this.#read.bind(this))
   }
 
   #read(job: string, options: Waiting): Promise<JobHistory | undefined> {
-    const { clock, ready } = this.#host
+    const { clock, ready } = this.#parts.host
     checkOptions('jobHistory', options)
     const { signal, timeoutMs = READ_MS } = options
     let isJoined = false
@@ -49,12 +42,12 @@ export class HistoryQuery {
       waiting: { signal, timeoutMs },
       what: `jobHistory ${job}`,
       late: () =>
-        isJoined ? 'its keepers have not answered; try again' : 'this node has not joined yet',
+        isJoined ? 'the voters have not answered; try again' : 'this node has not joined yet',
       begin: ({ resolve, reject }) => {
         const ended = new AbortController()
         const ask = () => {
           isJoined = true
-          return this.#askOwners(job)
+          return this.#askSeats(job, ended.signal)
         }
         const fail = (error: unknown) => reject(namedError(error, 'jobHistory', job))
         ready({ signal: ended.signal }).then(ask).then(resolve, fail)
@@ -63,61 +56,23 @@ export class HistoryQuery {
     })
   }
 
-  /** The latest runs in the first record to be had. Empty if no owner answers. */
-  async recentRuns(job: string): Promise<readonly Run[]> {
-    const own = await this.#readHere(job)
-    const owners = this.#ownersOf(job, own)
-    const asking = owners.includes(this.#host.selfName)
-      ? []
-      : owners.map((one) => this.#ask(one, job))
-    const [first] = await Promise.any(asking).catch(() => [])
-    return [...(own?.runs ?? []), ...(first?.runs ?? [])]
-  }
-
-  async #askOwners(job: string): Promise<JobHistory | undefined> {
-    // Read here first: a runner drops its copy once the owners have it, and their answers may be older than that.
-    const own = await this.#readHere(job)
-    const asking = this.#ownersOf(job, own).map((owner) => this.#ask(owner, job))
-    const answers = await Promise.allSettled(asking)
-    // If no owner has answered, this throws the error of the first.
-    if (answers.every(({ status }) => status === 'rejected')) await asking[0]
-    const records = answers.flatMap((one) => (one.status === 'fulfilled' ? one.value : []))
-    const [named] = historiesOf(this.#host, own ? [own, ...records] : records)
-    // The members that answer may only have replaced the owners, and have no copy.
-    if (named?.last === undefined && this.#host.areSeatsSilent())
-      throw new HearsayError('HEARSAY_TIMEOUT', CUT_OFF, { reason: 'silent' })
-    if (named === undefined) return undefined
-    const { name: _, skipped: __, ...history } = named
-    return history
-  }
-
-  /** The members to ask. The placement would leave out silent ones, so this looks at the `FEW` nearest. */
-  #ownersOf(job: string, own: JobRecord | undefined): readonly string[] {
-    const { handOver } = this.#table
-    const nearest = this.#host.roster.nearest(job, FEW)
-    const stateOf = (name: string) => handOver.membership.keeperOf(name)?.state ?? 'silent'
-    const owners = nearest.filter((name) => stateOf(name) === 'keeps')
-    // A new member may have no status from the others yet. If it asked none, it would say that the job has never run.
-    const hasSource =
-      Boolean(own?.runs.length) || owners.some((name) => name !== this.#host.selfName)
-    const silent = hasSource ? [] : nearest.filter((name) => stateOf(name) === 'silent')
-    return [...owners, ...silent].slice(0, REPLICAS)
-  }
-
-  async #ask(owner: string, job: string): Promise<readonly JobRecord[]> {
-    const { clock, request, selfName } = this.#host
-    if (owner === selfName) return []
-    try {
-      const { text } = await request(owner, REQUEST, JSON.stringify(job), { timeoutMs: ASK_MS })
-      return listOf(JSON.parse(text), 1).map((one) => readRecord(one, clock.now()))
-    } catch (error) {
-      this.#table.handOver.membership.passOver(owner)
-      throw error
+  /** Waits for a quorum, unless an outage makes that hopeless. Any seat that knows a run may answer then. */
+  async #askSeats(job: string, signal: AbortSignal): Promise<JobHistory | undefined> {
+    const { council, exchange, host, pause, records } = this.#parts
+    for (let retries = 0; ; retries++) {
+      const reach = await exchange.round(job)
+      const record = records.get(job)
+      const [named] = historiesOf(this.#parts, record ? [record] : [])
+      const isOutage = lacksVoters(council.state) || isLasting(council.state)
+      if (reach === 'quorum' || (isOutage && reach === 'some' && named?.last !== undefined)) {
+        const { name: _, skipped: __, ...history } = named ?? {}
+        return named && (history as JobHistory)
+      }
+      if (lacksVoters(council.state))
+        throw new HearsayError('HEARSAY_TIMEOUT', CUT_OFF, { reason: 'silent' })
+      await pause(backOffMs(retries, PAUSE_MS_MIN, PAUSE_MS_MAX))
+      // This rejects when the call or the node has ended.
+      await host.ready({ signal })
     }
-  }
-
-  async #readHere(job: string): Promise<JobRecord | undefined> {
-    await this.#table.arrived()
-    return this.#table.records.get(job, this.#host.clock.now())
   }
 }

@@ -39,13 +39,14 @@ export function mergedSkips(
 
 export const countOf = ({ ticks, older }: Skips): number => ticks.length + (older?.count ?? 0)
 
+export const readTime = (ms: unknown): Millis => numberOf(ms, -DATE_MS_MAX, DATE_MS_MAX)
+
 /** Throws if the value is no `Skips`. */
 export function readSkips(value: unknown): Skips {
-  const timeOf = (ms: unknown) => numberOf(ms, -DATE_MS_MAX, DATE_MS_MAX)
   const fields = fieldsOf(value)
-  const ticks = listOf(fields.ticks, TICKS_MAX).map(timeOf)
+  const ticks = listOf(fields.ticks, TICKS_MAX).map(readTime)
   if (fields.older === undefined) return { ticks }
   const { count, runMs, untilMs } = fieldsOf(fields.older)
-  const times = { runMs: timeOf(runMs), untilMs: timeOf(untilMs) }
+  const times = { runMs: readTime(runMs), untilMs: readTime(untilMs) }
   return { ticks, older: { count: numberOf(count, 0, Number.MAX_SAFE_INTEGER), ...times } }
 }

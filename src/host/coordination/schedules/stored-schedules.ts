@@ -1,125 +1,103 @@
-// The history and the open runs of scheduled jobs, as tables that outlast a full stop. They are copies, since the
-// member that writes the store needs the rows of all owners.
+// The records of scheduled jobs as a table that outlasts a full stop.
 //
-// An open note is kept beyond its time, because a full stop may last longer. Invariant: it opens again only after a full
-// stop, and only if the history has no end of its run and no later run. So it repeats no finished run.
+// Stored data of release 0.11 has the open runs in a second table, as notes. A note becomes an open run only after a
+// full stop, and only if the history has no end of its run: until then, an old member may still finish that.
 
 import { BoundedMap } from '../../../core/base/bounded-map.ts'
 import type { Millis } from '../../../core/index.ts'
 import type { Clock } from '../../base/clock.ts'
-import type { StoredRow, StoredRows } from '../../state/storage/stored-rows.ts'
-import { type JobRecord, RECORD_MS } from './job-record.ts'
-import { JobRecords } from './job-records.ts'
+import { fieldsOf, listOf, numberOf, textOf } from '../../base/fields.ts'
+import type { StoredRows } from '../../state/storage/stored-rows.ts'
+import { readCount } from '../council/messages.ts'
+import { KEY_LENGTH_MAX } from '../leases/protocol/claim-messages.ts'
+import { dueRow, type JobRecord, jobOf, type RunRow } from './job-record.ts'
+import { JOBS_MAX, type JobRecords } from './job-records.ts'
 import { readRecord, writeRecord } from './record-format.ts'
-import { JOBS_MAX, joined, NOTE_MS, type Note, readNotes, writeNotes } from './run-notes.ts'
+import { readTime } from './skips.ts'
 
-interface NoteRow extends StoredRow {
-  readonly note: Note
-}
-
-interface HistoryRow extends StoredRow {
-  readonly record: JobRecord
-}
-
-export interface StoredSchedulesParts {
+export interface StoredRecordsParts {
   readonly clock: Clock
   readonly rows: StoredRows
-  /** These bring a row to the owners of its job. */
-  readonly writeNote: (note: Note) => void
-  readonly writeRecord: (record: JobRecord) => void
+  readonly records: JobRecords
+  /** The table has records that the seats may lack. */
+  readonly onRestored: () => void
 }
 
-export class StoredSchedules {
-  readonly #parts: StoredSchedulesParts
-  readonly #records = new JobRecords()
-  readonly #noteByRun = new BoundedMap<string, Note>(JOBS_MAX)
-  readonly #noteChanged: (row: NoteRow) => void
-  readonly #recordChanged: (row: HistoryRow) => void
+const rowOf = (record: JobRecord) => ({ key: record.job, untilMs: record.untilMs, record })
 
-  constructor(parts: StoredSchedulesParts) {
-    const { rows } = parts
-    this.#parts = parts
-    this.#recordChanged = rows.add<HistoryRow>({
-      name: 'history',
-      all: (nowMs) => this.#records.list(nowMs).map(historyRow),
-      write: ({ record }, nowMs) => writeRecord(record, nowMs),
-      merge: (written, atMs) => this.keepRecord(readRecord(written, atMs)),
-      ofJobKey: (key, nowMs) => {
-        const record = this.#records.get(key.slice(0, key.lastIndexOf(' ')), nowMs)
-        return record && historyRow(record)
-      },
-      restored: () => this.#passOn(),
-    })
-    this.#noteChanged = rows.add<NoteRow>({
-      name: 'note',
-      all: () => this.#notes().map(noteRow),
-      write: ({ note }, nowMs) => writeNotes([note], nowMs),
-      merge: (written, atMs) => readNotes(written, atMs).map((note) => this.keepNote(note)),
-      resumeAfterFullStop: () => this.#reopen(),
-    })
-  }
-
-  keepRecord(news: JobRecord): void {
-    const { clock, rows } = this.#parts
-    if (!rows.isStored) return
-    this.#records.merge(news, clock.now())
-    const record = this.#records.get(news.job, clock.now())
-    if (record !== undefined) this.#recordChanged(historyRow(record))
-  }
-
-  keepNote(news: Note): void {
-    if (!this.#parts.rows.isStored) return
-    const known = this.#noteByRun.get(keyOf(news))
-    const note = known ? joined(known, news) : news
-    this.#noteByRun.setNewest(keyOf(note), note)
-    this.#noteChanged(noteRow(note))
-  }
-
-  /** The notes that still count. Drops the others. */
-  #notes(): readonly Note[] {
-    const nowMs = this.#parts.clock.now()
-    for (const [key, note] of [...this.#noteByRun])
-      if (note.untilMs <= nowMs && !this.#wasCutOff(note, nowMs)) this.#noteByRun.delete(key)
-    return [...this.#noteByRun.values()]
-  }
-
-  #wasCutOff({ isOver, job, plannedMs }: Note, nowMs: Millis): boolean {
-    const runs = this.#records.get(job, nowMs)?.runs ?? []
-    const hasEnded = ({ result }: (typeof runs)[number]) =>
-      result === 'succeeded' || result === 'failed'
-    const relevant = runs.filter((run) => run.plannedMs >= plannedMs)
-    return (
-      !isOver &&
-      relevant.length > 0 &&
-      relevant.every((run) => run.plannedMs === plannedMs && !hasEnded(run))
-    )
-  }
-
-  /** The owners ignore a note that has expired. */
-  #passOn(): void {
-    const nowMs = this.#parts.clock.now()
-    for (const { placed: _, ...record } of this.#records.list(nowMs))
-      this.#parts.writeRecord(record)
-    for (const note of this.#notes()) if (note.untilMs > nowMs) this.#parts.writeNote(note)
-  }
-
-  #reopen(): void {
-    const nowMs = this.#parts.clock.now()
-    for (const note of this.#notes())
-      if (this.#wasCutOff(note, nowMs)) this.#parts.writeNote({ ...note, untilMs: nowMs + NOTE_MS })
-  }
+export function storeRecords(parts: StoredRecordsParts): void {
+  const { onRestored, records, rows } = parts
+  let hasChanged = false
+  const changed = rows.add({
+    name: 'history',
+    all: () => records.list().map(rowOf),
+    write: ({ record }, nowMs) => writeRecord(record, nowMs),
+    merge(written, atMs) {
+      const news = readRecord(written, atMs)
+      const before = records.get(news.job)
+      records.keep(news)
+      hasChanged ||= records.get(news.job) !== before
+    },
+    ofJobKey(key) {
+      const record = records.get(jobOf(key))
+      return record && rowOf(record)
+    },
+    restored() {
+      if (hasChanged) onRestored()
+      hasChanged = false
+    },
+  })
+  records.onChange = (record) => changed(rowOf(record))
+  migrateNotes(parts)
 }
 
-const keyOf = ({ job, plannedMs }: Note) => `${plannedMs} ${job}`
+interface Note {
+  readonly job: string
+  readonly run: RunRow
+  readonly untilMs: Millis
+}
 
-const noteRow = (note: Note): NoteRow => ({
-  key: keyOf(note),
-  untilMs: note.untilMs + (note.isOver ? 0 : RECORD_MS),
-  note,
-})
+function migrateNotes({ clock, onRestored, records, rows }: StoredRecordsParts): void {
+  const noteByRun = new BoundedMap<string, Note>(JOBS_MAX)
+  const keep = (note: Note) => {
+    const key = `${note.run.plannedMs} ${note.job}`
+    const known = noteByRun.get(key)?.run
+    if (!known?.isOver && (note.run.isOver || note.run.attempt >= (known?.attempt ?? 0)))
+      noteByRun.setNewest(key, note)
+  }
+  /** The end of an expired note may have been lost, so the history must show that its run is the last one. */
+  const isCutOff = ({ job, run, untilMs }: Note) => {
+    const since = records.get(job)?.runs.filter(({ plannedMs }) => plannedMs >= run.plannedMs) ?? []
+    const isLast = since.length > 0 && since.every(({ plannedMs }) => plannedMs === run.plannedMs)
+    return !run.isOver && (isLast || untilMs > clock.now())
+  }
+  rows.add({
+    name: 'note',
+    all: () => [],
+    write: () => [],
+    merge: (written, atMs) => listOf(written, 1).map((one) => keep(readNote(one, atMs, clock))),
+    resumeAfterFullStop() {
+      const open = [...noteByRun.values()].filter(isCutOff)
+      for (const { job, run } of open) records.write(job, { runs: [run] })
+      noteByRun.clear()
+      if (open.length > 0) onRestored()
+    },
+  })
+}
 
-const historyRow = (record: JobRecord): HistoryRow => ({
-  key: record.job,
-  untilMs: record.untilMs,
-  record,
-})
+function readNote(value: unknown, atMs: Millis, clock: Clock): Note {
+  const { job, plannedMs, noOverlap, isOver, ttlMs, ageMs = 0, runner = '' } = fieldsOf(value)
+  const { starts = 0, leaves = 0, declined = 0 } = fieldsOf(value)
+  const startMs = atMs - numberOf(ageMs, 0)
+  const dueMs = Math.floor(startMs + clock.wallOffset())
+  const planned = { plannedMs: readTime(plannedMs), dueMs, noOverlap: noOverlap === true }
+  const run: RunRow = {
+    ...dueRow(planned, 1, startMs),
+    member: textOf(runner),
+    result: starts === declined && starts !== 0 ? 'declined' : 'counted',
+    attempt: readCount(starts),
+    leaves: readCount(leaves),
+    isOver: isOver === true,
+  }
+  return { job: textOf(job, KEY_LENGTH_MAX), run, untilMs: atMs + numberOf(ttlMs, 0) }
+}

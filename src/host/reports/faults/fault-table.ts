@@ -320,7 +320,13 @@ export const conditions = {
     says: 'the last run of a scheduled job has failed or was lost',
     metrics: ['jobs_lost_total', 'jobs_recently_lost'],
     alerts: ['HearsayJobLost'],
-    page: 'guide/job-history.md',
+    page: 'guide/jobs.md#the-history',
+  },
+  missed: {
+    says: 'a scheduled job has missed runs, which were not made up',
+    metrics: ['schedule_last_success_timestamp_seconds'],
+    alerts: { noneBecause: 'only you know the schedule; add an alert for a missed job' },
+    page: 'troubleshooting/jobs.md#a-job-never-ran',
   },
   skipped: {
     says: 'a scheduled job skips its ticks behind a run that is still at work',

@@ -1,10 +1,9 @@
 // Any member answers with the last run, success and failure of a scheduled job.
 
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { jobHistory, runOnce, type ScheduledRun } from '../../../../src/adapters/once.ts'
 import { metricsText } from '../../../../src/agent/health.ts'
-import { Histories } from '../../../../src/host/coordination/schedules/histories.ts'
-import { openRunsOf } from '../../../../src/host/coordination/schedules/open-runs.ts'
+import { schedulesOf } from '../../../../src/host/coordination/schedules/schedules.ts'
 import type { Node } from '../../../../src/host/index.ts'
 import { activityOf } from '../../../../src/host/reports/activity/activity.ts'
 import { loggerTo, messagesOf } from '../rig.ts'
@@ -12,7 +11,8 @@ import { historyRig, MINUTE_MS, plannedMsOf, scheduledRig, tickOf } from './rig.
 
 const LOGIN = Object.assign(new Error('wrong password tulip-42'), { code: 'E_LOGIN' })
 const TAKE_OVER = { takeOver: true }
-const keptBy = (node: Node) => openRunsOf(node).table.records.list(0)
+const keptBy = (node: Node) => schedulesOf(node).records.list()
+const isSeat = (node: Node) => activityOf(node)?.council()?.seats.includes(node.name) === true
 
 test.each([
   [5, 'leave'],
@@ -38,24 +38,25 @@ test.each([
   }
   const history = { sinceMs: near(before?.sinceMs), last, lastSuccess, lastFailure: last }
   for (const node of cluster.nodes) expect(await read(node)).toStrictEqual(history)
-  expect(cluster.nodes.flatMap(keptBy)).toHaveLength(Math.min(nodes, 3))
 })
 
-test('the history outlasts its three keepers leaving at once', async () => {
-  const { cluster, read, tick } = await scheduledRig({ nodes: 6 })
+test('the history outlasts all voters leaving at once', async () => {
+  const { cluster, read, tick } = await scheduledRig({ nodes: 3 })
   await tick(1)
   await cluster.run(5 * MINUTE_MS)
-  const keepers = cluster.nodes.filter((node) => keptBy(node).length > 0)
+  const keepers = cluster.nodes
+  await cluster.complete(cluster.start('next').ready())
+  await tick(2, {}, keepers)
   const left = await cluster.complete(Promise.all(keepers.map((node) => node.leave())))
   expect(left).toEqual([undefined, undefined, undefined])
   await cluster.run(3000)
-  expect((await read())?.last?.plannedMs).toBe(plannedMsOf(1))
-  expect(cluster.nodes.flatMap(keptBy)).toHaveLength(3)
+  expect((await read())?.last?.plannedMs).toBe(plannedMsOf(2))
 })
 
-test('records do not delay the leave of a busy member', async () => {
-  const leaveMs = async () => {
-    const { cluster } = await scheduledRig({ nodes: 3 })
+test('records delay the leave of a busy voter no more than keys do', async () => {
+  const leaveMs = async (rig: typeof scheduledRig) => {
+    const { cluster } = await rig({ nodes: 3 })
+    await cluster.complete(cluster.node('n1').claim('mail', { ttlMs: MINUTE_MS }))
     await cluster.run(8000)
     cluster.busy('n1', 500)
     await cluster.run(300)
@@ -63,18 +64,7 @@ test('records do not delay the leave of a busy member', async () => {
     const leaving = cluster.node('n1').leave()
     return await cluster.complete(leaving.then(() => cluster.nowMs - startMs))
   }
-  const recordedMs = await leaveMs()
-  const schedule = vi.spyOn(Histories.prototype, 'schedule').mockReturnValue()
-  onTestFinished(() => schedule.mockRestore())
-  expect(recordedMs).toBeCloseTo(await leaveMs(), -2)
-})
-
-test('a leave beside a lost host reports no unfinished work for a history', async () => {
-  const { cluster } = await scheduledRig({ nodes: 2 })
-  const onUnfinished = vi.fn()
-  cluster.crash('n2')
-  await cluster.complete(cluster.node('n1').leave({ onUnfinished }))
-  expect(onUnfinished).not.toHaveBeenCalled()
+  expect(await leaveMs(scheduledRig)).toBeLessThan((await leaveMs(historyRig)) + 50)
 })
 
 test('the record of a thrown run needs no further iteration of the event loop', async () => {
@@ -287,10 +277,10 @@ test('a member that has the last run waits only once for a silent owner', async 
   expect((await cluster.complete(reading))?.last?.result).toBe('succeeded')
 })
 
-test('a read rejects if no keeper answers', async () => {
-  const { cluster, read, tick } = await scheduledRig({ nodes: 4 })
+test('a read rejects if no voter answers', async () => {
+  const { cluster, read, tick } = await scheduledRig({ nodes: 6 })
   await tick(1)
-  const asker = cluster.nodes.find((node) => keptBy(node).length === 0) as Node
+  const asker = cluster.nodes.find((node) => !isSeat(node)) as Node
   for (const { name } of cluster.nodes) if (name !== asker.name) cluster.freeze(name, MINUTE_MS)
   const limited = jobHistory(asker, 'report', { timeoutMs: 100 })
   await expect(cluster.complete(limited)).rejects.toMatchObject({ code: 'HEARSAY_TIMEOUT' })

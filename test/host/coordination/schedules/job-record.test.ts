@@ -1,26 +1,35 @@
 // The records of scheduled jobs expire, and their copies merge in any order.
 
 import { expect, test } from 'vitest'
+import type { Clock } from '../../../../src/host/base/clock.ts'
+import { historyOf } from '../../../../src/host/coordination/schedules/history-reports.ts'
 import {
-  historyOf,
+  dueRow,
+  emptyRecord,
   type JobRecord,
   merged,
+  openOf,
   RECORD_MS,
-  type Run,
-  recordOf,
+  type RunRow,
 } from '../../../../src/host/coordination/schedules/job-record.ts'
 import { JobRecords } from '../../../../src/host/coordination/schedules/job-records.ts'
 import {
   readRecord,
   writeRecord,
 } from '../../../../src/host/coordination/schedules/record-format.ts'
+import { loggerTo } from '../rig.ts'
 
 const NOW_MS = 100_000
 const VIEW = { nowMs: NOW_MS, wallOffsetMs: 0, hasFailed: () => false }
 
-function recordWith(startMs: number, result: Run['result'], more: Partial<Run> = {}): JobRecord {
-  const run = { member: 'ann', plannedMs: startMs, attempt: 0, startMs, forMs: 0, result }
-  return recordOf('report', NOW_MS, { ...run, ...more })
+function recordWith(
+  startMs: number,
+  result: RunRow['result'],
+  more: Partial<RunRow> = {},
+): JobRecord {
+  const row = dueRow({ plannedMs: startMs, dueMs: startMs, noOverlap: false }, 0, startMs)
+  const run = { ...row, member: 'ann', forMs: 0, result, ...more }
+  return { ...emptyRecord('report', startMs), runs: [run] }
 }
 
 function ordersOf<T>(items: readonly T[]): T[][] {
@@ -115,18 +124,41 @@ test('of two repeats on both sides of a partition, the one that began later is t
 })
 
 test('a record stays small, and has at most the four runs that a history shows in `runs`', () => {
-  const results = ['lost', 'failed', ...Array(50).fill('succeeded'), 'started'] as Run['result'][]
+  const results = [
+    'lost',
+    'failed',
+    ...Array(50).fill('succeeded'),
+    'started',
+  ] as RunRow['result'][]
   const copies = results.map((result, at) => recordWith(1000 * at, result))
   const record = copies.reduce((known, copy) => merged(known, copy, NOW_MS))
   expect(writeRecord(record, NOW_MS)).toMatchObject({ runs: { length: 4 }, earlier: { length: 8 } })
 })
 
 test('a record expires 35 days after its last change', () => {
-  const records = new JobRecords()
-  records.merge(recordOf('report', 0), 0)
-  records.merge(recordOf('report', 1000), 1000)
-  expect(records.get('report', RECORD_MS + 999)?.sinceMs).toBe(0)
-  expect(records.list(RECORD_MS + 1000)).toEqual([])
+  let nowMs = 0
+  const clock = { now: () => nowMs } as Clock
+  const records = new JobRecords({ clock, logger: { ...loggerTo([]), trace() {} } }, () => 0)
+  records.write('report')
+  nowMs = 86_400_000
+  records.write('report')
+  nowMs += RECORD_MS - 1
+  expect(records.get('report')?.sinceMs).toBe(0)
+  nowMs++
+  expect(records.list()).toEqual([])
+})
+
+test('whole copies from any moment leave open only the run that was cut off, in each order', () => {
+  const copies = [recordWith(0, 'started', { serial: 1 })]
+  const add = (news: JobRecord) => copies.push(merged(copies.at(-1) as JobRecord, news, NOW_MS))
+  for (let serial = 2; serial <= 30; serial++)
+    for (const result of ['counted', 'succeeded'] as const)
+      add(recordWith(1000 * serial, result, { serial }))
+  const some = [0, 1, 21, 57, 58].map((at) => copies[at] as JobRecord)
+  for (const order of ordersOf(some)) {
+    const { runs } = order.reduce((known, copy) => merged(known, copy, NOW_MS))
+    expect(openOf(runs, NOW_MS)).toMatchObject([{ plannedMs: 0 }])
+  }
 })
 
 test('a record from another member brings no free text in as the type of an error', () => {

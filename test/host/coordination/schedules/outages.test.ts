@@ -2,11 +2,11 @@
 
 import { expect, test, vi } from 'vitest'
 import { runOnce, type ScheduledRun, type ScheduleOptions } from '../../../../src/adapters/once.ts'
-import { openRunsOf } from '../../../../src/host/coordination/schedules/open-runs.ts'
+import { schedulesOf } from '../../../../src/host/coordination/schedules/schedules.ts'
 import type { Node } from '../../../../src/index.ts'
 import type { SimClusterOptions } from '../../../../src/testing/index.ts'
 import { loggerTo } from '../rig.ts'
-import { historyRig, MINUTE_MS, scheduledRig, tickOf } from './rig.ts'
+import { historyRig, MINUTE_MS, plannedMsOf, scheduledRig, tickOf } from './rig.ts'
 
 /** Three members that schedule the job. `said` returns the lines of their logs that match. */
 async function loggingRig(options: ScheduleOptions = {}, plan: Partial<SimClusterOptions> = {}) {
@@ -68,7 +68,7 @@ test.each([{}, { takeOver: true }])(
     const rig = await loggingRig(options)
     const { cluster } = rig
     // The keys of the runs seem to be another council's, since they end at once.
-    const origin = vi.spyOn(openRunsOf(cluster.node('n1')), 'councilOrigin')
+    const origin = vi.spyOn(schedulesOf(cluster.node('n1')), 'councilOrigin')
     origin.mockImplementation(() => `founded at ${cluster.nowMs}`)
     for (const node of cluster.nodes) {
       const { once } = node
@@ -92,7 +92,6 @@ test.each([{}, { takeOver: true }])(
     await rig.cluster.run(15 * MINUTE_MS)
     expect(rig.runs).toMatchObject([{ result: 'succeeded' }])
     expect(rig.said('was cut off')).toEqual([])
-    expect(rig.said('had no quorum for minutes')).toHaveLength(1)
   },
 )
 
@@ -241,12 +240,31 @@ test('a tick runs after ten later ones, if the bid of a silent member has kept i
   expect(rig.runs.filter(({ result }) => result === 'succeeded')).toHaveLength(24)
 })
 
-test('the last member does not call a run unfinished whose note has returned after its end', async () => {
+test('a stale copy of the record opens no run again, also after the seats have dropped its end', async () => {
   const rig = await loggingRig()
-  for (let day = 1; day <= 10; day++) await rig.tick(day)
-  const run = { job: 'report', plannedMs: tickOf(1).date.getTime(), noOverlap: false, dueMs: 0 }
-  void openRunsOf(rig.cluster.node('n1')).hold(run, 'found')?.history()
-  await rig.cluster.run(10)
+  const { exchange, records } = schedulesOf(rig.cluster.node('n1'))
+  await rig.tick(1, { tookMs: 1000 })
+  const stale = records.get('report')
+  for (let day = 2; day <= 20; day++) await rig.tick(day, {}, rig.cluster.nodes, 3000)
+  await rig.cluster.run(6 * MINUTE_MS)
+  if (stale) records.keep(stale)
+  exchange.tell('report')
+  await rig.cluster.run(5 * MINUTE_MS)
   for (const node of rig.cluster.nodes) await rig.cluster.complete(node.leave())
-  expect(rig.said('run is unfinished')).toEqual([])
+  expect([stale?.runs[0]?.result, rig.runs.length, rig.said('scheduled')]).toEqual([
+    'started',
+    20,
+    [],
+  ])
+})
+
+test('a run that is cut off is repeated after any number of later ones', async () => {
+  const rig = await historyRig({ nodes: 4 })
+  const worker = rig.schedule(rig.cluster.node('n4'))
+  await rig.tick(1, { tookMs: 2 * MINUTE_MS })
+  for (let day = 2; day <= 30; day++) await rig.tick(day)
+  rig.kill(worker)
+  rig.schedule(rig.cluster.start('next'))
+  await rig.cluster.run(3 * MINUTE_MS)
+  expect(rig.runs.slice(30)).toMatchObject([{ plannedMs: plannedMsOf(1), result: 'succeeded' }])
 })

@@ -1,10 +1,8 @@
 // A single worker has the job, and the members that stay do not. They keep its cut-off run for the next worker.
 
-import { expect, test, vi } from 'vitest'
-import { Hold } from '../../../../src/host/coordination/schedules/hold.ts'
+import { expect, test } from 'vitest'
 import { RECORD_MS } from '../../../../src/host/coordination/schedules/job-record.ts'
-import { openRunsOf } from '../../../../src/host/coordination/schedules/open-runs.ts'
-import { OwnRuns } from '../../../../src/host/coordination/schedules/own-runs.ts'
+import { schedulesOf } from '../../../../src/host/coordination/schedules/schedules.ts'
 import { type SimClusterOptions, virtualStore } from '../../../../src/testing/index.ts'
 import { loggerTo } from '../rig.ts'
 import { historyRig, MINUTE_MS } from './rig.ts'
@@ -73,23 +71,18 @@ test('with takeOver: false, the next worker reports the loss', async () => {
 
 test('a run is forgotten after 35 days', async () => {
   const rig = await workerRig({ nodes: 3 })
-  const { table } = openRunsOf(rig.cluster.node('n2'))
-  const nowMs = openRunsOf(rig.cluster.node('n2')).now()
-  const [note] = table.notes.open(nowMs)
-  if (note) table.writeNote({ ...note, job: 'retired', dueMs: nowMs - RECORD_MS + MINUTE_MS })
+  const { records } = schedulesOf(rig.cluster.node('n2'))
+  const runs = records
+    .get('report')
+    ?.runs.map((run) => ({ ...run, startMs: run.startMs - RECORD_MS }))
+  records.write('report', { runs: runs ?? [] })
   rig.kill(rig.worker)
-  await rig.cluster.run(6 * MINUTE_MS)
-  expect(table.notes.open(nowMs + 6 * MINUTE_MS)).toMatchObject([{ job: 'report' }])
+  expect(await rig.resultsWithNextWorker()).toEqual(['started'])
 })
 
 test.each([0, 5])(
-  'a run whose end only the voters received is not repeated, with a stall of %i minutes',
+  'a run that has ended just before its process is not repeated, with a stall of %i minutes',
   async (minutes) => {
-    const { end } = Hold.prototype
-    using _note = vi.spyOn(Hold.prototype, 'end').mockImplementation(function (this: Hold) {
-      end.call(this, false)
-    })
-    using _record = vi.spyOn(OwnRuns.prototype, 'begin').mockReturnValue(() => {})
     const rig = await workerRig({ nodes: 3, seeds: 'fixed' })
     await rig.cluster.run(30_000)
     rig.kill(rig.worker)

@@ -67,6 +67,21 @@ test.each([
   expect(resultsOf(rig)).toEqual(results)
 })
 
+test('a run that is lost and repeated shows as lost', async () => {
+  await using rig = await traced()
+  for (const node of rig.cluster.nodes) {
+    const job = (_tick: object) => node.name === 'n1' && new Promise(nothing)
+    void runOnce(node, 'report', job)(tickOf(1))
+    await rig.cluster.run(500)
+  }
+  rig.cluster.crash('n1')
+  await rig.cluster.run(60_000)
+  expect(resultsOf(rig)).toEqual([
+    ['lost', 'lost'],
+    ['succeeded', undefined],
+  ])
+})
+
 test('each hit of a rate limit within a trace is one span, which names no client', async () => {
   await using rig = await traced()
   const stores = rig.cluster.nodes.map((node) => expressStore(node, 'api'))

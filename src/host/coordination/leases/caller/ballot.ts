@@ -78,6 +78,7 @@ class Ballot implements Counter {
   /** The seats come first. */
   readonly #members: readonly string[]
   readonly #isGrant: boolean
+  readonly #isFirstRound: boolean
   readonly #stateByMember = new Map<string, State>()
   readonly #cancels: (() => void)[] = []
   #resolve: ((verdict: Verdict) => void) | undefined
@@ -99,6 +100,7 @@ class Ballot implements Counter {
     this.#term = parts.council.term
     this.#members = round.minimum > 1 ? [...new Set([...seats, ...parts.host.roster.names])] : seats
     this.#isGrant = !hasBegun(round.request.put)
+    this.#isFirstRound = round.recipients.size === 0
   }
 
   begin(): void {
@@ -131,8 +133,11 @@ class Ballot implements Counter {
       (this.#rival === undefined || hasBegun(result))
     )
       this.#rival = result
-    if (state === 'refused' && this.#isGrant && this.#isFinalRefusal(member)) this.#lose()
-    else this.#advance()
+    if (state !== 'refused' || !this.#isGrant || !this.#isFinalRefusal(member))
+      return this.#advance()
+    // A seat that has refused the only bid of a run has nothing to withdraw.
+    if (this.#isFirstRound && this.#round.isOrdered) this.#round.recipients.delete(member)
+    this.#lose()
   }
 
   /** Outside its term, a seat may order the calls differently, or have a bid that is about to be withdrawn. */

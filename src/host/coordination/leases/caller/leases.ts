@@ -113,9 +113,7 @@ export class Leases implements AttemptParts {
     this.pauses = new WaitGroup(host.clock)
     this.#lockPauses = new WaitGroup(host.clock)
     this.#votes = new VoteQueue(this.budget, this.pauses)
-    this.client = new VoterClient(host, council, parts.traces, (requests) =>
-      voter.answer(requests, host.selfName),
-    )
+    this.client = new VoterClient(host, council, parts.traces, voter)
     this.reports = new Reports(this, parts.rows)
     this.stalls = new Stalls(host, council)
     this.held = new HeldLeases(host.clock, this.budget)

@@ -70,7 +70,8 @@ export class LineCalls {
       if (joining !== undefined) await joining
       const { roster } = leases.host
       let delay = isCrowded(call, roster) || this.#yieldsToWaiters(call) ? AWAITED : undefined
-      let rival: Claim | undefined
+      let rival = this.#knownRival(call)
+      if (rival !== undefined) delay = delayOf({ kind: 'lost', claim: rival })
       for (let turns = 0; ;) {
         if (delay !== undefined) {
           // A try takes no place in the line, since that place would keep the next try from a free lock.
@@ -100,6 +101,12 @@ export class LineCalls {
   /** A lock needs no bid to learn that others wait at this node. A try bids anyway, since it gets no turn. */
   #yieldsToWaiters({ isTry, key, kind }: Call): boolean {
     return kind === 'lock' && !isTry && this.#leases.voter.lines.isAwaited(key)
+  }
+
+  /** A scheduled job waits right after it has lost a vote, so a further bid would lose too. */
+  #knownRival({ isScheduled, key }: Call): Claim | undefined {
+    const claim = isScheduled ? this.#leases.voter.claimOf(key) : undefined
+    return claim?.stage === 'running' ? claim : undefined
   }
 
   /** Names this node to the deputy of a key. Each turn that won nothing doubles the time for which the key may stay idle. */

@@ -11,6 +11,8 @@ import { type Cursors, readNews, readTraces, type TraceNews } from './traces.ts'
 
 export const VOTE_REQUEST = 'hearsay:vote'
 export const REQUESTS_MAX = 100
+/** More than a member keeps. */
+const JOB_ROWS_MAX = 20_000
 export const KEY_LENGTH_MAX = 1024
 export const CLAIM_MS_MAX = 31 * 24 * 3_600_000
 
@@ -27,6 +29,24 @@ export type ClaimRequest =
   | { readonly free: KeyOfRun; readonly hasWon: boolean }
   /** `rival` is the bid to which the sender has lost. That bid may have left the receiver out. */
   | { readonly awaits: KeyWait; readonly rival?: Claim | undefined }
+  /** Exchanges the record of a scheduled job. */
+  | { readonly job: string }
+  /** Asks for the records of all jobs with open runs. */
+  | { readonly openRuns: true }
+
+/** The records of scheduled jobs (schedules/job-records.ts), which travel with the requests and replies. */
+export interface JobRows {
+  /** The records of the jobs that these requests name or finish. */
+  sentWith(requests: readonly ClaimRequest[]): readonly object[] | undefined
+  /** The records that these requests ask for. A bid asks for that of its job. */
+  answerTo(requests: readonly ClaimRequest[]): readonly object[] | undefined
+  /** Throws if a row is wrong. */
+  merge(rows: readonly unknown[]): void
+  /** Closes the run of a finished key, whose end may have come without its record. */
+  finish(key: string): void
+  /** The records that have changed after a version of the table of claims. */
+  changes(since: number): readonly { readonly version: number; write(): object }[]
+}
 
 /** The sender waits for this key, and wants a turn if it stays free for this time (deputy.ts). */
 export interface KeyWait extends QueueState {
@@ -62,6 +82,7 @@ export interface Reply {
   readonly results: readonly Result[]
   /** What earlier holders of these keys have left. */
   readonly news?: readonly TraceNews[] | undefined
+  readonly jobs?: readonly unknown[] | undefined
 }
 
 /** The keys that these requests ask for. */
@@ -74,23 +95,33 @@ export function writeRequests(
   requests: readonly ClaimRequest[],
   now: Millis,
   cursors?: Cursors,
+  jobs?: readonly object[],
 ): string {
   const written = requests.map((one) => {
     if ('put' in one) return { put: writeClaim(one.put, now), yields: one.yields }
     return 'rival' in one && one.rival ? { ...one, rival: writeClaim(one.rival, now) } : one
   })
-  return JSON.stringify({ termId, requests: written, cursors })
+  return JSON.stringify({ termId, requests: written, cursors, jobs })
 }
 
 export function readRequests(text: string, now: Millis) {
-  const { termId, requests, cursors = {} } = fieldsOf(JSON.parse(text))
+  const { termId, requests, cursors = {}, jobs } = fieldsOf(JSON.parse(text))
   const read = listOf(requests, REQUESTS_MAX).map((one) => readRequest(one, now))
-  return { termId: textOf(termId), requests: read, cursors: fieldsOf(cursors) }
+  return {
+    termId: textOf(termId),
+    requests: read,
+    cursors: fieldsOf(cursors),
+    jobs: readJobs(jobs),
+  }
 }
 
+export const readJobs = (value: unknown): readonly unknown[] => listOf(value ?? [], JOB_ROWS_MAX)
+
 function readRequest(value: unknown, now: Millis): ClaimRequest {
-  const { put, yields, free, hasWon, awaits, rival } = fieldsOf(value)
+  const { put, yields, free, hasWon, awaits, rival, job, openRuns } = fieldsOf(value)
   if (put !== undefined) return { put: readClaim(put, now), yields: yields === true }
+  if (job !== undefined) return { job: textOf(job, KEY_LENGTH_MAX) }
+  if (openRuns === true) return { openRuns }
   const { key, run, token, traces, patienceMs, hasBacklog, isFailing } = fieldsOf(free ?? awaits)
   if (free !== undefined) {
     const ended = { key: textOf(key, KEY_LENGTH_MAX), run: textOf(run), token: readCount(token) }
@@ -113,7 +144,7 @@ export function writeReply(reply: Reply, now: Millis): string {
 }
 
 export function readReply(text: string, now: Millis): Reply {
-  const { termId, term, votes, isBarred, token, results, news } = fieldsOf(JSON.parse(text))
+  const { termId, term, votes, isBarred, token, results, news, jobs } = fieldsOf(JSON.parse(text))
   const readResult = (one: unknown) => WORDS.find((word) => word === one) ?? readClaim(one, now)
   return {
     termId: textOf(termId),
@@ -123,6 +154,7 @@ export function readReply(text: string, now: Millis): Reply {
     token: readCount(token),
     results: listOf(results, REQUESTS_MAX).map(readResult),
     news: readNews(news),
+    jobs: readJobs(jobs),
   }
 }
 

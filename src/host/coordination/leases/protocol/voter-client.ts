@@ -12,6 +12,7 @@ import type { CoordinationHost } from '../../base/host.ts'
 import type { Council } from '../../council/council.ts'
 import {
   type ClaimRequest,
+  type JobRows,
   keysOfBids,
   REQUESTS_MAX,
   type Reply,
@@ -34,21 +35,25 @@ interface Batch {
   readonly counters: (Counter | undefined)[]
 }
 
-export type AnswerOwn = (requests: readonly ClaimRequest[]) => Reply
+/** The voter of this node. */
+export interface OwnVoter {
+  readonly jobs: JobRows
+  answer(requests: readonly ClaimRequest[], from: string): Reply
+}
 
 export class VoterClient {
   readonly #host: CoordinationHost
   readonly #council: Council
   readonly #traces: Traces
-  readonly #answerOwn: AnswerOwn
+  readonly #voter: OwnVoter
   #batchByMember = new Map<string, Batch>()
   #flushed = RESOLVED
 
-  constructor(host: CoordinationHost, council: Council, traces: Traces, answerOwn: AnswerOwn) {
+  constructor(host: CoordinationHost, council: Council, traces: Traces, voter: OwnVoter) {
     this.#host = host
     this.#council = council
     this.#traces = traces
-    this.#answerOwn = answerOwn
+    this.#voter = voter
   }
 
   send(member: string, request: ClaimRequest, counter?: Counter): void {
@@ -76,7 +81,7 @@ export class VoterClient {
         })
     }
     const own = batches.get(selfName)
-    if (own !== undefined) count(selfName, own, this.#answerOwn(own.requests))
+    if (own !== undefined) count(selfName, own, this.#voter.answer(own.requests, selfName))
     this.#host.writeLinks()
   }
 
@@ -88,6 +93,7 @@ export class VoterClient {
       batch.requests,
       clock.now(),
       cursors,
+      this.#voter.jobs.sentWith(batch.requests),
     )
     const askMs = Math.max(...batch.counters.map((counter) => counter?.askMs ?? 0))
     if (askMs === 0) return tell(member, VOTE_REQUEST, payload)
@@ -103,6 +109,7 @@ export class VoterClient {
     let reply: Reply
     try {
       reply = readReply(text, this.#host.clock.now())
+      this.#voter.jobs.merge(reply.jobs ?? [])
     } catch {
       return undefined
     }

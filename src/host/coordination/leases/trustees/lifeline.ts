@@ -42,8 +42,8 @@ export interface LifelineParts extends Remains {
   readonly wire: WireSettings
   readonly processId: string
   readonly members: ReadonlyMap<string, Address>
-  /** The records of the scheduled runs of this process: all, or those with these keys. */
-  readonly records: (keys?: readonly string[]) => readonly object[]
+  /** The records of the scheduled runs of this process: of those that have ended, and with a renewal of all others. */
+  readonly records: (endedKeys: readonly string[], isRenewal: boolean) => readonly object[]
 }
 
 interface Contact {
@@ -189,7 +189,10 @@ export class Lifeline {
       untilMs: nowMs + leaseMs,
     }))
     contact.reports.push({ sentMs: nowMs, ends, hasRuns: isDue })
-    const records = this.#parts.records(isDue ? undefined : ends.map(({ key }) => key))
+    const records = this.#parts.records(
+      ends.map(({ key }) => key),
+      isDue,
+    )
     contact.link.send(writeReport(renewals, ends, records, nowMs))
   }
 

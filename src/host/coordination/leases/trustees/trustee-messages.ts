@@ -6,7 +6,7 @@ import { fieldsOf, listOf, numberOf, textOf } from '../../../base/fields.ts'
 import { payloadBytes, payloadText } from '../../../base/payload.ts'
 import { decodeEnvelope, encodeEnvelope, KIND } from '../../../messaging/messages/envelope.ts'
 import type { Parcel } from '../../../network/links/parcel.ts'
-import { readClaim, writeClaim } from '../protocol/claim-messages.ts'
+import { readClaim, readJobs, writeClaim } from '../protocol/claim-messages.ts'
 import { CLAIMS_MAX, type Claim } from '../protocol/claims.ts'
 
 export const TRUSTEE_REQUEST = 'hearsay:once-trustee'
@@ -18,7 +18,7 @@ export interface Report {
   readonly put: readonly Claim[]
   readonly free: readonly Claim[]
   /** The records of its scheduled runs, as `host/coordination/schedules` writes them. */
-  readonly records: unknown
+  readonly records: readonly unknown[]
 }
 
 export interface Answer {
@@ -44,9 +44,9 @@ export function writeReport(
 
 /** Throws if the text is no report. */
 export function readReport(text: string, now: Millis): Report {
-  const { put, free, records = [] } = fieldsOf(JSON.parse(text))
+  const { put, free, records } = fieldsOf(JSON.parse(text))
   const read = (claims: unknown) => listOf(claims, CLAIMS_MAX).map((one) => readClaim(one, now))
-  return { put: read(put), free: read(free), records }
+  return { put: read(put), free: read(free), records: readJobs(records) }
 }
 
 export function writeAnswer({ members, isLeaving }: Answer): string {

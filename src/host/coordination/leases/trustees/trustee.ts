@@ -30,7 +30,7 @@ export interface TrusteeParts {
   readonly showsExits: boolean
   readonly isConnected: (name: string) => boolean
   readonly isLeaving: () => boolean
-  readonly onRecords: (records: unknown) => void
+  readonly onRecords: (records: readonly unknown[]) => void
 }
 
 export class Trustee {
@@ -66,9 +66,9 @@ export class Trustee {
   #answer(process: string, text: string): string {
     const { host, isLeaving, onRecords } = this.#parts
     const { put, free, records } = readReport(text, host.clock.now())
+    onRecords(records)
     for (const claim of put) this.#put(claim, process)
     for (const claim of free) this.#free(claim)
-    onRecords(records)
     return writeAnswer({ members: candidatesOf(host, process), isLeaving: isLeaving() })
   }
 

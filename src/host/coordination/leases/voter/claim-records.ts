@@ -1,10 +1,10 @@
-// The claims and traces of this node in the form in which the council copies them to the seats of a new term.
+// The claims, traces and job records of this node in the form in which the council copies them to the seats of a new term.
 
 import { fieldsOf } from '../../../base/fields.ts'
 import type { CoordinationHost } from '../../base/host.ts'
 import type { Records } from '../../council/envoy.ts'
 import { PAGE_ROWS_MAX, type Page } from '../../council/messages.ts'
-import { readClaim, writeClaim } from '../protocol/claim-messages.ts'
+import { type JobRows, readClaim, writeClaim } from '../protocol/claim-messages.ts'
 import type { Claim, Claims } from '../protocol/claims.ts'
 import type { Runs } from '../protocol/runs.ts'
 import { readAge, readBucket, readTrace, type Traces } from '../protocol/traces.ts'
@@ -13,6 +13,7 @@ import type { UnreportedRuns } from './unreported-runs.ts'
 export interface ClaimRecordsParts {
   readonly host: CoordinationHost
   readonly claims: Claims
+  readonly jobs: JobRows
   readonly runs: Runs
   readonly traces: Traces
   readonly unreported: UnreportedRuns
@@ -34,23 +35,24 @@ export class ClaimRecords implements Records {
   page(since: number): Page {
     const nowMs = this.#parts.host.clock.now()
     const { claims } = this.#parts.claims.changes(since, PAGE_ROWS_MAX, nowMs)
-    const { traces } = this.#parts
-    const changed = [...claims, ...traces.changes(since)]
+    const { jobs, traces } = this.#parts
+    const changed = [...claims, ...traces.changes(since), ...jobs.changes(since)]
       .sort((one, other) => one.version - other.version)
       .slice(0, PAGE_ROWS_MAX)
-    const rows = changed.map((row) =>
-      'trace' in row
-        ? { bucket: row.bucket, trace: row.trace, ageMs: traces.ageOf(row) }
-        : writeClaim(row, nowMs),
-    )
+    const rows = changed.map((row) => {
+      if ('write' in row) return row.write()
+      if (!('trace' in row)) return writeClaim(row, nowMs)
+      return { bucket: row.bucket, trace: row.trace, ageMs: traces.ageOf(row) }
+    })
     return { rows, version: changed[PAGE_ROWS_MAX - 1]?.version ?? this.#parts.claims.version }
   }
 
   merge(rows: readonly unknown[]): void {
     const nowMs = this.#parts.host.clock.now()
     for (const row of rows) {
-      const { bucket, trace, ageMs } = fieldsOf(row)
-      if (trace === undefined) this.#keep(readClaim(row, nowMs), nowMs)
+      const { bucket, job, trace, ageMs } = fieldsOf(row)
+      if (job !== undefined) this.#parts.jobs.merge([row])
+      else if (trace === undefined) this.#keep(readClaim(row, nowMs), nowMs)
       else this.#parts.traces.keep(readBucket(bucket), readTrace(trace), readAge(ageMs))
     }
   }

@@ -1,4 +1,4 @@
-// Copies the finished job keys to a node that starts, before it is ready. A young process gets no seat, and a deployment may
+// Copies the finished job keys and the job records to a node that starts, before it is ready. A young process gets no seat, and a deployment may
 // kill all seats as soon as it is ready. The roll call then collects the keys from this node.
 //
 // In a large cluster, each start would load the seats, and a deployment does not end all of them at once.
@@ -9,7 +9,7 @@ import type { CoordinationHost } from '../../base/host.ts'
 import { ASK_MS } from '../../base/times.ts'
 import type { Council } from '../../council/council.ts'
 import { type Answer, COUNCIL_REQUEST, PAGE_ROWS_MAX, readAnswer } from '../../council/messages.ts'
-import { readClaim } from '../protocol/claim-messages.ts'
+import { type JobRows, readClaim } from '../protocol/claim-messages.ts'
 import type { Claims } from '../protocol/claims.ts'
 
 /** The start goes on after so many members have given no answer, as where links are blocked. */
@@ -19,6 +19,7 @@ export interface InheritedClaimsParts {
   readonly claims: Claims
   readonly council: Pick<Council, 'isSeat' | 'term'>
   readonly host: CoordinationHost
+  readonly jobs: JobRows
 }
 
 /** Asks a seat. A node that knows no term learns one from any member, whose keys serve if no seat answers. */
@@ -42,7 +43,7 @@ export async function inheritClaims(parts: InheritedClaimsParts): Promise<void> 
 }
 
 /** Takes the keys that the member had at its first answer. */
-async function pull({ claims, host }: InheritedClaimsParts, name: string): Promise<Answer> {
+async function pull({ claims, host, jobs }: InheritedClaimsParts, name: string): Promise<Answer> {
   let first: Answer | undefined
   for (let since = 0; ;) {
     const timeoutMs = silenceMs(host.paths, ASK_MS)
@@ -52,6 +53,7 @@ async function pull({ claims, host }: InheritedClaimsParts, name: string): Promi
     const answer = readAnswer((await host.paths.unlessDoubted(name, asking)).text)
     const [{ rows = [], version = 0 } = {}, nowMs] = [answer.page, host.clock.now()]
     for (const row of rows) if (fieldsOf(row).isDone) claims.keep(readClaim(row, nowMs), nowMs)
+    jobs.merge(rows.filter((row) => fieldsOf(row).job !== undefined))
     first ??= answer
     if (rows.length < PAGE_ROWS_MAX || version >= first.version) return first
     since = version

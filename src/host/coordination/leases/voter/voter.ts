@@ -10,6 +10,7 @@ import { Deputy } from '../lines/deputy.ts'
 import { Lines } from '../lines/lines.ts'
 import {
   type ClaimRequest,
+  type JobRows,
   type KeyWait,
   keysOfBids,
   type Put,
@@ -29,10 +30,12 @@ const OWN_SHARE = 0.2
 const FULL = `the members remember ${CLAIMS_MAX} keys of jobs, or as many as this node's heap allows, and refuse further ones; use a shorter ttlMs`
 
 export interface VoterParts extends RunNewsParts {
+  readonly jobs: JobRows
   readonly tokens: Tokens
 }
 
 export class Voter {
+  readonly jobs: JobRows
   readonly lines: Lines
   readonly #parts: VoterParts
   readonly #deputy: Deputy
@@ -46,6 +49,7 @@ export class Voter {
     const claimOf = (key: string) => this.claimOf(key)
     const isUnknown = (name: string) => (roster.view(name)?.status ?? 'left') === 'left'
     this.#parts = parts
+    this.jobs = parts.jobs
     this.#news = new RunNews(parts)
     this.#blocking = new BlockingRuns({
       clock,
@@ -61,11 +65,12 @@ export class Voter {
     })
     this.#deputy = new Deputy({ clock, claimOf, giveTurn: this.lines.giveTurn })
     host.onRequest(VOTE_REQUEST, ({ from, text }) => {
-      const { termId, requests, cursors } = readRequests(text, clock.now())
+      const { termId, requests, cursors, jobs } = readRequests(text, clock.now())
+      this.jobs.merge(jobs)
       const reply = this.answer(requests, from, termId)
-      if (!requests.some((one) => 'put' in one)) return undefined
+      if (requests.every((one) => 'free' in one || 'awaits' in one)) return undefined
       const news = parts.traces.newsFor(() => keysOfBids(requests), cursors)
-      return writeReply({ news, ...reply }, clock.now())
+      return writeReply({ news, jobs: this.jobs.answerTo(requests), ...reply }, clock.now())
     })
     council.onChange(() => clock.soon(() => this.#followTerm()))
   }
@@ -82,6 +87,7 @@ export class Voter {
     const termId = term?.id ?? ''
     const results = requests.map((request): Result => {
       if ('put' in request) return this.#put(request, termId)
+      if ('job' in request || 'openRuns' in request) return 'kept'
       if ('free' in request) unreported.report(request.free)
       if ('awaits' in request) this.#addWaiter(from, request.awaits, request.rival)
       else if (request.hasWon) this.#free(request.free, true)
@@ -180,6 +186,7 @@ export class Voter {
     const { claims, host, unreported } = this.#parts
     unreported.follow(claim)
     if (!claims.keep(claim, host.clock.now(), termId)) return 'over'
+    if (isFinished(claim)) this.jobs.finish(claim.key)
     this.lines.keyChanged(claim.key, isFinished(claim) ? 'ended' : 'taken')
     this.#deputy.keyChanged(claim.key, claim.holder)
     return 'kept'
