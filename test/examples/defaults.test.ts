@@ -1,11 +1,11 @@
-// One service proves the defaults (postgres/billing.mjs): three pods beside PostgreSQL go through one fault after the other.
+// One service proves the defaults (postgres/billing.mjs): three pods beside PostgreSQL, and at last two, go through one fault after the other.
 // After each, there is no double charge, no missed run, no lost edit or flag, no stale price and no fresh quota.
 // It needs root, for its network namespaces.
 
 import { cpSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { afterAll, beforeAll, expect, onTestFailed, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFailed, test } from 'vitest'
 import { page } from '../docs/pages.ts'
 import { Billing, LIMIT, PATIENTLY, type Pod, TABLES } from './postgres/billing.ts'
 import { makeHosts } from './postgres/hosts.ts'
@@ -171,3 +171,44 @@ test.each<[string, (night: number) => Promise<unknown>]>([
     await Promise.all([service.releaseBilling(), service.start(3)])
   }),
 )
+
+describe('of two replicas', () => {
+  beforeAll(() => service.end(service.serving.slice(2), 'SIGTERM'))
+
+  const readiness = () => Promise.all(service.serving.map((pod) => service.ask('/ready', pod)))
+
+  test('one goes on in a partition, and the other says that it is cut off', () =>
+    play('tie', async (changePrice) => {
+      const [one, other] = service.serving as [Pod, Pod]
+      await one.host.cut()
+      await expect.poll(readiness, PATIENTLY).toContain(false)
+      const [winner, loser] = (await service.ask('/ready', one)) ? [one, other] : [other, one]
+      expect(await service.ask('/lock/tie', winner)).toBe(true)
+      await service.ask('/flags/of-the-loser', loser)
+      await expect.poll(() => service.ask('/flags', winner), PATIENTLY).toContain('of-the-loser')
+      await changePrice(loser)
+      expect(service.failures.find((text) => text.startsWith('/price/'))).toContain('cut off')
+      expect(await readiness()).toEqual([one === winner, other === winner])
+      await one.host.heal()
+      await expect.poll(readiness, PATIENTLY).toEqual([true, true])
+    }))
+
+  // The fixed seeds list the lost host for good, so only the store can let the other one go on.
+  test.each([
+    ['older', 0],
+    ['younger', 1],
+  ])('one goes on without the host of the %s', (name, at) =>
+    play(`${name}-host`, async (changePrice) => {
+      const lost = service.serving[at] as Pod
+      await runner()
+      await lost.host.cut()
+      await service.end([lost], 'SIGKILL')
+      await service.releaseBilling()
+      expect(await service.ask(`/lock/${name}`)).toBe(true)
+      await changePrice()
+      expect(await readiness()).toEqual([true])
+      await lost.host.heal()
+      await service.start(1)
+    }),
+  )
+})

@@ -6,6 +6,7 @@ import { Cron } from 'croner'
 import express from 'express'
 import { rateLimit } from 'express-rate-limit'
 import { createNode } from 'hearsay'
+import { healthOf } from 'hearsay/health'
 import { expressStore } from 'hearsay/limits'
 import { runOnce } from 'hearsay/once'
 import { postgresStore } from 'hearsay/postgres'
@@ -27,6 +28,10 @@ const route = (path, answer, ...before) =>
   app.get(path, ...before, async (request, response) =>
     response.json((await answer(request.params)) ?? null),
   )
+
+// What a load balancer asks, and a lock that nobody holds.
+route('/ready', async () => (await healthOf(node)).ready)
+route('/lock/:id', ({ id }) => node.lock(id, () => true))
 
 // Documents at their owners.
 serveDocuments(node, db)
