@@ -31,6 +31,7 @@ import { stateMutants } from './mutants/state-table.ts'
 import { testedStateMutants } from './mutants/state-tests-table.ts'
 import { storeMutants } from './mutants/store-table.ts'
 import { mutants } from './mutants/table.ts'
+import { tieMutants } from './mutants/ties-table.ts'
 
 const flags = readFlags(
   'npm run verify mutants -- [--state | --api] [--seeds N] [--only NAME,…] [--quick] [--jobs 2]',
@@ -56,6 +57,7 @@ const table = isApi
       ...causalityMutants,
       ...limitMutants,
       ...storeMutants,
+      ...tieMutants,
     ]
   : ofCore
 const isCalled = ({ name, by }: Mutant, given: string) => name === given || by === given

@@ -15,6 +15,7 @@ import { stateMutants } from '../../verify/mutants/state-table.ts'
 import { testedStateMutants } from '../../verify/mutants/state-tests-table.ts'
 import { storeMutants } from '../../verify/mutants/store-table.ts'
 import { mutants } from '../../verify/mutants/table.ts'
+import { tieMutants } from '../../verify/mutants/ties-table.ts'
 import { FLAWS } from '../../verify/sim/proof/flaw.ts'
 
 const src = new URL('../../src/', import.meta.url)
@@ -28,6 +29,7 @@ const ofApi = [
   ...historyMutants,
   ...causalityMutants,
   ...storeMutants,
+  ...tieMutants,
 ]
 const all = [...ofApi, ...mutants, ...stateMutants, ...testedStateMutants]
 

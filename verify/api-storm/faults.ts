@@ -25,6 +25,7 @@ const SLOW_CALLS_MS = [400, 3000, 25_000]
 
 interface Strike extends Struck {
   readonly random: Random
+  readonly cutsStore: boolean
 }
 
 type Pairs = Outage['separates']
@@ -110,7 +111,7 @@ export class Faults {
   }
 
   /** Strikes members that have joined. With too few of them, it starts one instead. */
-  apply({ kind, forMs, seed }: Fault): void {
+  apply({ cutsStore = false, kind, forMs, seed }: Fault): void {
     const world = this.#world
     const random = new Random(seed)
     if (this.deployments.has(kind)) return this.deployments.apply(kind, forMs, random)
@@ -138,7 +139,7 @@ export class Faults {
     world.cluster.after(random.fraction() * 6 * world.plan.delayMs, () => {
       if (![other, victim, ...victims].every((run) => world.active.includes(run))) return
       world.count(`fault: ${kind}`)
-      const strike = { kind, forMs, random, victim, victims, other }
+      const strike = { cutsStore, kind, forMs, random, victim, victims, other }
       this.#strike[kind](strike)
       for (const workload of world.workloads) workload.afterFault?.(strike)
     })
@@ -256,8 +257,9 @@ export class Faults {
   }
 
   #partition(strike: Strike): void {
-    const names = namesOf(strike.victims)
-    this.#during(strike, across(names), () => this.#world.cluster.partition(names))
+    const [{ cluster, database }, names] = [this.#world, namesOf(strike.victims)]
+    if (strike.cutsStore) database?.cutOff(cluster, strike.forMs, names)
+    this.#during(strike, across(names), () => cluster.partition(names))
   }
 
   #blockTcp(strike: Strike, victims: readonly Run[]): void {

@@ -57,7 +57,12 @@ export interface Fault {
   readonly forMs: number
   /** Chooses the members that it strikes. */
   readonly seed: number
+  /** The victims of a partition lose their way to the database too. */
+  readonly cutsStore?: boolean
 }
+
+/** The `state.store` of a member: the database that the faults strike, a second one, or none. */
+export type StoreKind = 'shared' | 'other' | 'none'
 
 /**
  * A `service` makes and answers all calls. A `worker` does too, but only dials out. A `client` has no handlers or
@@ -85,6 +90,8 @@ export interface Plan {
   readonly roles?: readonly Role[] | undefined
   /** How long each turn of their event loops takes, repeated in the same way. */
   readonly turnsMs?: readonly number[] | undefined
+  /** Their stores, repeated in the same way. Default: a shared one if a workload needs it. */
+  readonly stores?: readonly StoreKind[] | undefined
   /** The shared values that a new process must fetch. Default: one. */
   readonly storeKeys?: number | undefined
   /** The first members keep writing values of this size while a process starts. */
@@ -218,7 +225,7 @@ export function drawCouncilPlan(seed: number, workloads: readonly string[]): Pla
   return beginWith({ ...plan, nodes: pick(random, [2, 4]) }, 'halves', PARTITION_MS)
 }
 
-function beginWith(plan: Plan, kind: FaultKind, forMs: number): Plan {
+export function beginWith(plan: Plan, kind: FaultKind, forMs: number): Plan {
   const later = plan.faults.map((one) => ({ ...one, atMs: OPENING_AT_MS + forMs + one.atMs }))
   return { ...plan, faults: [{ kind, atMs: OPENING_AT_MS, forMs, seed: plan.seed }, ...later] }
 }

@@ -45,7 +45,8 @@ export function optionsOf(
   loggerOf: LoggerOf,
   database?: Database,
 ): SimNodeOptions {
-  const { isEncrypted, hasTinyLimits, payloadCopies, network } = plan
+  const { isEncrypted, hasTinyLimits, payloadCopies, network, stores = [] } = plan
+  const store = database?.storeOf(name, stores[indexOf(name) % stores.length] ?? 'shared')
   return {
     livesOn: true,
     host,
@@ -53,7 +54,7 @@ export function optionsOf(
     tcpOnly: network === 'tcp-only',
     outboundOnly: roleOf(plan, name) === 'worker',
     ...(isEncrypted && { keyring: [new Uint8Array(16).fill(1)] }),
-    ...(database && { state: { store: database.store } }),
+    ...(store && { state: { store } }),
     limits: {
       ...(hasTinyLimits && TINY_LIMITS),
       ...(payloadCopies !== undefined && { payloadCopies, relayedBytes: 1 }),

@@ -31,7 +31,9 @@ const REST_MS = 40_000
 export async function runPlan(plan: Plan, loggerOf?: LoggerOf): Promise<Outcome> {
   const { nodes, seed, delayMs, seeds = 'name', splitBrain } = plan
   const log = new Log(loggerOf)
-  const hasStore = plan.workloads.some((name) => name === 'stored' || name === 'quotas')
+  const hasStore =
+    plan.stores !== undefined ||
+    plan.workloads.some((name) => name === 'stored' || name === 'quotas')
   const database = hasStore ? new Database() : undefined
   const options = (name: string) =>
     optionsOf(plan, name, firstHostOf(plan, name), log.loggerOf, database)

@@ -139,7 +139,7 @@ export class World {
   readonly cluster: SimCluster
   readonly plan: Plan
   readonly log: Log
-  /** The `state.store` of all members, in plans with the workload `stored` or `quotas`. */
+  /** Present in plans with `stores`, or with the workload `stored` or `quotas`. */
   readonly database: Database | undefined
   readonly stops: FullStop[] = []
   readonly runs: Run[] = []

@@ -46,6 +46,7 @@ import { singletons } from './singletons.ts'
 import { drawSlowMember, slowMember } from './slow-member.ts'
 import { starts } from './starts.ts'
 import { drawLostCommits, drawStorePlan, stored } from './stored.ts'
+import { drawTiePlan, ties } from './ties.ts'
 import { topics } from './topics.ts'
 import { transport } from './transport.ts'
 import { warnings } from './warnings.ts'
@@ -86,6 +87,7 @@ export const WORKLOADS: Readonly<Record<string, MakeWorkload>> = {
   rewrites,
   'cut-off-holders': cutOffHolders,
   'missed-runs': missedRuns,
+  ties,
 }
 
 const OF_JOBS = ['jobs', 'singletons', 'locks', 'owners', 'limits', 'quorums', 'handles', 'shards']
@@ -103,6 +105,7 @@ const USUAL = Object.keys(WORKLOADS).filter(
       'effects',
       'stored',
       'quotas',
+      'ties',
     ].includes(name),
 )
 
@@ -115,6 +118,7 @@ const GROUPS = {
     drawCouncilPlan,
     ['jobs', 'singletons', 'locks', 'quorums', 'handles', 'handovers', 'shards'],
   ],
+  ties: [drawTiePlan, ['ties', 'singletons', 'locks', 'quorums', 'handovers', 'shards']],
   effects: [drawSmallPlan, ['effects']],
   large: [drawLargePlan, WITHOUT_CALLS],
   wide: [drawWidePlan, USUAL],
@@ -141,6 +145,7 @@ type Group = keyof typeof GROUPS
 /** `--only` plays these with their own plans. */
 export const NAMED_GROUPS: readonly Group[] = [
   'council',
+  'ties',
   'effects',
   'histories',
   'mixed-histories',
@@ -172,6 +177,7 @@ export function groupsOf(seed: number): readonly Group[] {
       beside,
       start,
       'council',
+      'ties',
       'causality',
       'effects',
       'stored',

@@ -91,5 +91,8 @@ function checkBothSides(world: World, { call, quorum, outage }: Asked, all: read
   const winners = [call, other].filter(({ value }) => value === true).length
   const text = `and ${other.run.id} get ${winners} keys: ${(call.error ?? other.error)?.message}`
   const check = outage.kind === 'halves' ? 'one of two halves goes on' : 'one side goes on'
-  world.checkThat(check, 'partition', call, winners === 1 || (winners === 0 && hasTinyLimits), text)
+  // Equal halves that share a database need it for their tie.
+  const troubles = world.database?.troublesIn(outage.fromMs, call.settledMs) ?? []
+  const mayStall = hasTinyLimits || troubles.some(({ isCut }) => !isCut)
+  world.checkThat(check, 'partition', call, winners === 1 || (winners === 0 && mayStall), text)
 }
