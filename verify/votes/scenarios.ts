@@ -8,6 +8,8 @@ export interface Scenario {
   readonly ends: number
   /** The numbers of seats with which it begins; 0 is a cold start. */
   readonly starts: readonly number[]
+  /** The numbers of seats that a proposal may choose; any by default. */
+  readonly sizes?: readonly number[]
   readonly seeds: 'name' | 'fixed'
   /** Terms of two or four seats may have the store as their witness. The first term has it. */
   readonly hasStore?: boolean
@@ -55,6 +57,7 @@ export function scenariosOf(members: number, changes: number) {
       ticks: 2,
     },
     ties,
+    'ties of four': { ...ties, members: 4, changes: 2, starts: [4], sizes: [1] },
     'ties in a row': { ...ties, members: 2, changes: 3, starts: [1, 2] },
     'ties and roll calls': {
       ...ties,

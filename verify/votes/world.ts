@@ -99,10 +99,11 @@ export class Model {
 
   /** All terms that a proposal may propose. Their origin matters only beside a store. */
   termsOf({ ballot, standings }: Proposal, isRollCall: boolean): readonly Term[] {
-    const { hasStore, members } = this.scenario
+    const { hasStore, members, sizes } = this.scenario
     const id = this.ballots[ballot] as string
     const origin = hasStore && !isRollCall ? (openTerms(standings)[0] as Term).origin : id
-    const terms = seatingsOf(members).flatMap((places) => {
+    const seatings = seatingsOf(members).filter(({ length }) => sizes?.includes(length) ?? true)
+    const terms = seatings.flatMap((places) => {
       const term = { ...termOf(id, places), origin }
       const isSorted = places.every((place, at) => place >= (places[at - 1] ?? 0))
       if (!hasStore || places.length % 2 === 1 || !isSorted) return [term]
