@@ -252,7 +252,7 @@ function lossOf(leaving: Leaving, { writes = 0 }: Unfinished): Error | undefined
   const lost = Object.entries({ writes, events, messages }).flatMap(([what, count]) =>
     count > 0 ? `${what}: ${count}` : [],
   )
-  if (leaving.coordination.counts.kept.handOver.isUnconfirmed) lost.push('counts of rate limits')
+  if (leaving.coordination.counts.isUnconfirmed) lost.push('counts of rate limits')
   if (lost.length === 0) return undefined
   return unconfirmed(
     `leave: this node has closed with work that no member has confirmed (${lost.join(', ')}); look for a blocked or unreachable member, or raise leaveTimeoutMs`,

@@ -1,7 +1,7 @@
 // Counts of three nodes in virtual time: exact while all is well, and never waiting for long.
 
 import { expect, test, vi } from 'vitest'
-import { SharedCounts } from '../../src/adapters/limits/shared-counts.ts'
+import { countKeyOf, SharedCounts } from '../../src/adapters/limits/shared-counts.ts'
 import { Rendezvous } from '../../src/host/base/rendezvous.ts'
 import { hostOf } from '../../src/host/coordination/base/host.ts'
 import { type SimCluster, simCluster } from '../../src/testing/index.ts'
@@ -36,15 +36,16 @@ test('while an owner is frozen, only the first hit on its keys waits for it', as
   await using cluster = await simCluster({ nodes: 3 })
   const [asker] = countsOf(cluster)
   const keys = Array.from({ length: 30 }, (_, i) => `client ${i}`)
-  const key = keys.find((one) => new Rendezvous(cluster.names).first(one) === 'n2') ?? ''
+  const key =
+    keys.find((one) => new Rendezvous(cluster.names).first(countKeyOf(one)) === 'n2') ?? ''
   await cluster.run(100)
   cluster.freeze('n2', 4000)
   const waits: number[] = []
   for (let i = 0; i < 3; i++) {
     const startMs = cluster.nowMs
-    const count = await cluster.complete(asker?.apply({ ...HIT, key }) ?? Promise.reject())
+    const hit = asker?.apply({ ...HIT, key }) ?? Promise.reject()
+    const count = await cluster.complete(hit.finally(() => waits.push(cluster.nowMs - startMs)))
     expect(count.hits).toBe(i + 1)
-    waits.push(Math.round(cluster.nowMs - startMs))
   }
   expect(waits[0]).toBeGreaterThanOrEqual(1000)
   expect(waits[0]).toBeLessThan(1100)
@@ -110,8 +111,8 @@ test.each([1, 2, 3, 4])(
   },
 )
 
-test('the counts of both sides are added after a partition', async () => {
-  await using cluster = await simCluster({ nodes: 3 })
+test('the counts of equal halves are added after a partition', async () => {
+  await using cluster = await simCluster({ nodes: 2 })
   const counts = countsOf(cluster)
   const hitAll = hitterOf(cluster, counts)
   await hitAll()
@@ -143,8 +144,10 @@ test('the hits of one turn share requests, and keep their order', async () => {
   await using cluster = await simCluster({ nodes: 2 })
   const [counts = expect.unreachable()] = countsOf(cluster)
   await cluster.run(2000)
-  const key = [...'abcdefgh'].find((one) => new Rendezvous(cluster.names).first(one) === 'n2') ?? ''
-  const request = vi.spyOn(hostOf(cluster.node('n1')), 'request')
+  const key =
+    [...'abcdefgh'].find((one) => new Rendezvous(cluster.names).first(countKeyOf(one)) === 'n2') ??
+    ''
+  const request = vi.spyOn(hostOf(cluster.node('n1')), 'beginRequest')
   const hits = Array.from({ length: 2500 }, () => counts.apply({ ...HIT, key }))
   const results = await cluster.complete(Promise.all(hits))
   expect(results.map((count) => count.hits)).toEqual(hits.map((_, i) => i + 1))

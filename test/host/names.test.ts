@@ -57,8 +57,7 @@ describe('a reserved name', () => {
     ['hearsay:topics', event],
     ['hearsay:trace', event],
     ['hearsay:once', handler],
-    ['hearsay:limit-changes', handler],
-    ['hearsay limits', handler],
+    ['hearsay:counts', handler],
   ])('such as %s is refused', async (name, use) => {
     await using cluster = await three()
     await expect(cluster.complete((async () => use(cluster.a, name))())).rejects.toMatchObject({

@@ -84,10 +84,9 @@ test('the first page has a link for every fault, and no page lists the requests 
   inFolder(async (folder) => {
     await using ann = await createNode({ name: 'ann', ...OPTIONS })
     ann.onRequest('price', () => '')
-    SharedCounts.of(ann)
     await ann.request('ann', 'price')
-    const change = { key: 'client', how: 'add', hits: 1, windowMs: 60_000 }
-    await ann.request('ann', 'hearsay limits', JSON.stringify(change))
+    const change = { key: 'client', how: 'add', hits: 1, windowMs: 60_000 } as const
+    await SharedCounts.of(ann).apply(change)
     vi.stubEnv('XDG_STATE_HOME', folder)
     const served = await serveAgent(ann)
     vi.unstubAllEnvs()

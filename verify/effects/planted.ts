@@ -122,7 +122,7 @@ export const PLANTS: readonly Plant[] = [
   {
     name: 'larger-batches',
     scene: 'leave-with-counts',
-    file: 'host/coordination/hand-over/exchange.ts',
+    file: 'host/coordination/counts/transfers.ts',
     find: 'BATCH_ROWS = 2000',
     replace: 'BATCH_ROWS = 3000',
   },

@@ -16,7 +16,13 @@ import { PAYLOAD_ID as ID } from './rare-messages.ts'
 export type Act = (peer: string) => readonly Promise<unknown>[]
 
 const LARGE = 'x'.repeat(20_000)
-const CHANGE = { key: 'client', how: 'add', hits: 1, windowMs: 1000 }
+const ofCounts = (op: string, body: object) => ({
+  status: ['gone', '1.1', 'owner', 1],
+  op,
+  number: 1,
+  oldest: 1,
+  body,
+})
 const RUN = { key: 'job', run: 'run', holder: 'gone', address: 'departed', ttlMs: 1000 }
 const MARK = { name: 'gone', channel: 1, generation: 1, version: 2 }
 const SEAT = { name: 'gone', process: '1.1', address: '10.0.9.9:7946', listedBy: 'a' }
@@ -49,9 +55,9 @@ const RARE_REQUESTS = {
   'hearsay:subscribes': 'narrow',
   'hearsay:subscribed': '',
   'hearsay:topic-hints': 'gone',
-  'hearsay:limit-recall': { keys: [['client', 1000]], isRevoked: true },
-  'hearsay limits': CHANGE,
-  'hearsay limits moved': [CHANGE],
+  'hearsay:counts': ofCounts('recall', { keys: [['client', 1000]] }),
+  'hearsay:counts-detour': { to: 'gone', text: JSON.stringify(ofCounts('grant', {})) },
+  'hearsay:limit-rows': '',
 }
 
 /** The steps of a change of the term, which a steady cluster takes only at its start. */

@@ -353,17 +353,11 @@ export const apiMutants: readonly Mutant[] = [
     situation: { workloads: ['slow-member'], nodes: 3, delayMs: 0.5, faults: [] },
     defect: 'counts from zero while an owner stalls',
     aim: 'delivery',
-    // A spent count has a second copy, and an entry on all members.
     patches: [
       {
-        file: 'host/coordination/counts/kept-counts.ts',
-        find: 'REPLICAS = 2',
-        replace: 'REPLICAS = 1',
-      },
-      {
-        file: 'host/coordination/counts/kept-counts.ts',
-        find: 'this.lasting.follow(key, row)',
-        replace: 'undefined',
+        file: 'host/coordination/counts/placement.ts',
+        find: 'isWide ? FEW : REPLICAS',
+        replace: '1',
       },
     ],
   },

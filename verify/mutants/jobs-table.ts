@@ -12,22 +12,22 @@ const DEPLOYMENT = [
 
 const rows: readonly Mutant[] = [
   {
-    name: 'each-hop-repeats',
+    name: 'detour-counts-again',
     situation: {
       workloads: ['limits'],
       faults: [
-        ['resets', 500, 12_000],
-        ['loss', 700, 20_000],
+        ['pause', 8000, 800],
+        ['pause', 14_000, 800],
       ],
-      nodes: 6,
+      nodes: 3,
     },
-    defect: 'repeats a hit without an answer at each member that forwards it',
+    defect: 'counts a hit again that arrives on two ways',
     aim: 'duplicates',
     patches: [
       {
-        file: 'host/coordination/counts/counts.ts',
-        find: 'if (silent !== undefined) {',
-        replace: 'return await this.#send(change)\nif (false) {',
+        file: 'host/coordination/counts/courier.ts',
+        find: 'if (old < answers.oldest) answers.byNumber.delete(old)',
+        replace: 'answers.byNumber.delete(old)',
       },
     ],
   },

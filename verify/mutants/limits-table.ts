@@ -3,8 +3,8 @@
 import type { Mutant } from './mutant.ts'
 
 const KEPT = 'host/coordination/counts/kept-counts.ts'
-const HAND_OVER = 'host/coordination/hand-over/hand-over.ts'
-const LASTING = 'host/coordination/counts/lasting-counts.ts'
+const COUNTS = 'host/coordination/counts/counts.ts'
+const STORED = 'host/coordination/counts/stored-counts.ts'
 const RECALLS = 'host/coordination/counts/recalls.ts'
 
 export const limitMutants: readonly Mutant[] = [
@@ -13,7 +13,13 @@ export const limitMutants: readonly Mutant[] = [
     situation: { workloads: ['limits'], faults: [['kill', 14_000, 5000]] },
     defect: 'sends no change of a count to the next member',
     aim: 'delivery',
-    patches: [{ file: KEPT, find: 'copies.send(key, isUrgent)', replace: '' }],
+    patches: [
+      {
+        file: KEPT,
+        find: 'transfers.copy(key, row, hasTurned || Math.abs(row.hits - copied) > lagMax)',
+        replace: '',
+      },
+    ],
   },
   {
     name: 'copies-lag',
@@ -22,10 +28,11 @@ export const limitMutants: readonly Mutant[] = [
     aim: 'delivery',
     patches: [
       {
-        file: 'host/coordination/hand-over/copies.ts',
-        find: 'if (this.#changed.size === 0) this.#alarm.set(host.clock.now() + GATHER_MS)',
-        replace: 'isUrgent = false; this.#alarm.set(host.clock.now() + 5000)',
+        file: 'host/coordination/counts/transfers.ts',
+        find: 'GATHER_MS = 750',
+        replace: 'GATHER_MS = 5000',
       },
+      { file: KEPT, find: 'Math.abs(row.hits - copied) > lagMax', replace: 'false' },
     ],
   },
   {
@@ -35,9 +42,9 @@ export const limitMutants: readonly Mutant[] = [
     aim: 'delivery',
     patches: [
       {
-        file: 'host/coordination/hand-over/keepers.ts',
-        find: "= this.#inState('standby')",
-        replace: '= new Map()',
+        file: 'host/coordination/counts/keepers.ts',
+        find: 'names.length < REPLICAS ?',
+        replace: 'false ?',
       },
     ],
   },
@@ -46,7 +53,9 @@ export const limitMutants: readonly Mutant[] = [
     situation: { workloads: ['limits'], faults: [['roll', 8000, 0]], delayMs: 40 },
     defect: 'lets a new owner answer before its counts have arrived',
     aim: 'delivery',
-    patches: [{ file: KEPT, find: 'row?.currentIn === this.#epoch', replace: 'true' }],
+    patches: [
+      { file: KEPT, find: 'row?.currentIn === this.#parts.arrivals.epoch', replace: 'true' },
+    ],
   },
   {
     name: 'owner-awaits-no-share',
@@ -73,23 +82,21 @@ export const limitMutants: readonly Mutant[] = [
     situation: { workloads: ['quotas'], faults: [['kill-all', 14_000, 0]] },
     defect: 'stores no change of a count',
     aim: 'restart',
-    patches: [{ file: LASTING, find: 'this.#store(entry)', replace: '' }],
+    patches: [{ file: STORED, find: 'this.#store(entry)', replace: '' }],
   },
   {
     name: 'reset-is-not-stored',
     situation: { workloads: ['quotas'], faults: [['kill-all', 14_000, 0]] },
     defect: 'keeps the stored refusal of a client that was reset',
     aim: 'restart',
-    patches: [
-      { file: LASTING, find: ' && row.hits > before.hits', replace: ' || refuses(before)' },
-    ],
+    patches: [{ file: STORED, find: 'if (row.stamp === 0 ||', replace: 'if (row.hits === 0 ||' }],
   },
   {
     name: 'cut-off-side-passes-all',
     situation: { workloads: ['quotas'], faults: [['partition', 14_000, 30_000]] },
     defect: 'passes the whole limit on each side of a partition',
     aim: 'partition',
-    patches: [{ file: KEPT, find: '!this.#isCutOff()', replace: 'true' }],
+    patches: [{ file: COUNTS, find: 'this.#isCutOff && !hasPassed', replace: 'false' }],
   },
   {
     name: 'lost-copy-is-not-replaced',
@@ -104,9 +111,9 @@ export const limitMutants: readonly Mutant[] = [
     aim: 'delivery',
     patches: [
       {
-        file: HAND_OVER,
-        find: 'else this.rebalancer.scan()',
-        replace: "else if (this.keepers.get(name)?.state === 'keeps') this.rebalancer.scan()",
+        file: COUNTS,
+        find: 'else this.#transfers.scan()',
+        replace: 'else if (keeper?.isPassedOver === false) this.#transfers.scan()',
       },
     ],
   },

@@ -1,7 +1,7 @@
 // The store of @fastify/rate-limit. Fastify creates one for all routes, and a child for each route
 // with limits of its own.
 
-import type { OverLimit } from '../../host/coordination/counts/count-table.ts'
+import type { OverLimit } from '../../host/coordination/counts/changes.ts'
 import { limitOf } from './limit.ts'
 import type { SharedCounts } from './shared-counts.ts'
 

@@ -7,7 +7,7 @@ import Base from 'rate-limiter-flexible/lib/RateLimiterStoreAbstract.js'
 import type { Node } from '../../host/api/node-api.ts'
 import { checkNames } from '../../host/base/option-names.ts'
 import { configError, show } from '../../host/base/texts.ts'
-import type { Count } from '../../host/coordination/counts/count-table.ts'
+import type { Count } from '../../host/coordination/counts/changes.ts'
 import { checkVersion } from '../versions.ts'
 import { limitOf, type WhenLateOptions, wantsEstimates } from './limit.ts'
 import { SharedCounts } from './shared-counts.ts'
@@ -43,23 +43,18 @@ class HearsayLimiter extends Base<Count> {
     this.#counts = SharedCounts.of(node)
   }
 
-  override async _upsert(
-    key: string,
-    points: number,
-    windowMs: number,
-    isNew = false,
-  ): Promise<Count> {
+  override _upsert(key: string, points: number, windowMs: number, isNew = false): Promise<Count> {
     // Points may come from a request. Like Redis, it accepts text only if that is a positive number.
     if (typeof points !== 'number' && !(Number(points) > 0))
-      throw configError(`points: a number expected, got ${show(points)}`)
+      return Promise.reject(configError(`points: a number expected, got ${show(points)}`))
     const how = isNew ? 'set' : 'add'
     const change = { key: `flexible:${key}`, how, hits: points, windowMs, isSigned: true } as const
-    return await this.#counts.apply(change, limitOf(this.points, this.#reportsLater))
+    return this.#counts.apply(change, limitOf(this.points, this.#reportsLater))
   }
 
   override async _get(key: string): Promise<Count | null> {
-    const change = { key: `flexible:${key}`, how: 'add', hits: 0, windowMs: 0 } as const
-    const count = await this.#counts.apply(change)
+    const change = { key: `flexible:${key}`, how: 'get', hits: 0, windowMs: 0 } as const
+    const count = await this.#counts.apply(change, limitOf(this.points, false))
     return count.leftMs === 0 ? null : count
   }
 

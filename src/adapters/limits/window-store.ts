@@ -2,7 +2,7 @@
 
 import type { Node } from '../../host/api/node-api.ts'
 import { realClock } from '../../host/base/clock.ts'
-import type { Change } from '../../host/coordination/counts/count-table.ts'
+import type { Change } from '../../host/coordination/counts/changes.ts'
 import { warn } from '../warn.ts'
 import { type Limit, limitOf, type WhenLateOptions, wantsEstimates } from './limit.ts'
 import { SharedCounts } from './shared-counts.ts'
@@ -62,7 +62,7 @@ export class WindowStore {
   }
 
   async get(key: string): Promise<WindowHits> {
-    return await this.#change(key, 'add', 0)
+    return await this.#change(key, 'get', 0)
   }
 
   async increment(key: string): Promise<WindowHits> {
@@ -82,8 +82,7 @@ export class WindowStore {
     const over =
       this.#isRenewed && hits > 0 ? ({ limit: 0, windowMs, at: 'every' } as const) : undefined
     const change = { key: this.prefix + key, how, hits, windowMs, over }
-    const limit = how === 'add' && hits === 0 ? undefined : this.#limit
-    const { hits: totalHits, leftMs } = await this.#counts.apply(change, limit)
+    const { hits: totalHits, leftMs } = await this.#counts.apply(change, this.#limit)
     return { totalHits, resetTime: new Date(clock.now() + clock.wallOffset() + leftMs) }
   }
 }

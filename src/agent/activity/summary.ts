@@ -24,13 +24,9 @@ export function topicsOf({ members }: Survey) {
   return sorted()
 }
 
-/** Leaves out the requests that rate limits send. */
-export const ownRequestsOf = ({ requests }: Survey['members'][number]) =>
-  requests.filter(({ name }) => !name.startsWith('hearsay limits'))
-
 export function requestsOf({ members }: Survey) {
   const { rowOf, sorted } = table((name) => ({ name, count: 0, errors: 0, totalMs: 0 }))
-  for (const request of members.flatMap(ownRequestsOf)) {
+  for (const request of members.flatMap(({ requests }) => requests)) {
     for (const field of ['count', 'errors', 'totalMs'] as const)
       rowOf(request.name)[field] += request[field]
   }

@@ -20,5 +20,5 @@ export function reservedError(what: 'event' | 'handler', name: string): Error {
 
 /** Handlers of the library are not announced, and run late too: a late release or hit still counts. */
 export function isInternal(name: string): boolean {
-  return name.startsWith(OWN_PREFIX) || name.startsWith('hearsay limits')
+  return name.startsWith(OWN_PREFIX)
 }

@@ -21,10 +21,9 @@ import { Attendance, processIdOf } from './council/attendance.ts'
 import { Council, type CouncilParts } from './council/council.ts'
 import { reportOf } from './council/council-report.ts'
 import { announceMerge, isMerge } from './council/merge-event.ts'
-import { isApart, problemOf } from './council/state.ts'
+import { problemOf } from './council/state.ts'
 import { Tokens } from './council/tokens.ts'
 import { Counts } from './counts/counts.ts'
-import { Tables } from './hand-over/tables.ts'
 import { Holders } from './holder.ts'
 import type { LeaveLimits } from './leases/caller/held-leases.ts'
 import { Leases } from './leases/caller/leases.ts'
@@ -77,7 +76,6 @@ export interface CoordinationParts
 export class Coordination implements Part {
   readonly ownership: Ownership
   readonly host: CoordinationHost
-  readonly tables: Tables
   readonly counts: Counts
   readonly once: Once
   readonly locks: Locks
@@ -110,10 +108,9 @@ export class Coordination implements Part {
       onChange: (members) => hub.emit({ kind: 'owners-change', atMs: reader.unixMs(), members }),
     })
     this.host = makeHost(parts)
-    this.tables = new Tables(this.host)
-    const isCutOff = () => isApart(this.council.state)
-    this.counts = new Counts({ ...parts, tables: this.tables, isCutOff })
     const { inherit, jobs, leases } = makeLeases(this.host, parts)
+    const quietMs = (name: string) => parts.links.silentMs(name)
+    this.counts = new Counts({ ...parts, host: this.host, council: leases.council, quietMs })
     this.inheritClaims = inherit
     paths.onChange((name) => leases.voter.memberChanged(name, false))
     activity.council = () => reportOf(leases.council, parts.allowsSplit)
@@ -168,16 +165,17 @@ export class Coordination implements Part {
     const { clock, roster, selfName } = this.host
     this.ownership.memberChanged(member)
     this.#shards.memberChanged(member.name, change)
-    this.tables.memberChanged(member, roster.memberChanged(member, change))
+    const hasNewBootId = roster.memberChanged(member, change)
     const hasNewRunId = this.council.memberChanged(member, change)
-    if (hasNewRunId && !roster.isFew) this.tables.memberChanged(member, true)
+    this.counts.memberChanged(member, hasNewBootId || hasNewRunId)
     this.leases.voter.memberChanged(member.name, hasNewRunId)
     if (member.name === selfName) clock.soon(() => this.singletons.tagsChanged())
   }
 
   /** Other marks may mean that the member has restarted. */
   marksChanged(member: MemberView): void {
-    if (this.host.roster.memberChanged(member, 'update')) this.tables.memberChanged(member, true)
+    const hasNewBootId = this.host.roster.memberChanged(member, 'update')
+    this.counts.memberChanged(member, hasNewBootId)
   }
 
   /** A parent in a line may have restarted. Among few members, the member table shows that soon. */
@@ -203,8 +201,7 @@ export class Coordination implements Part {
     this.schedules.leave()
     this.leases.enterFinishing(limits)
     this.council.leave()
-    this.counts.shares.stop()
-    this.tables.leave()
+    this.counts.leave()
   }
 
   /** Connects to trustees, if a run may outlast the leave. */
@@ -244,7 +241,7 @@ export class Coordination implements Part {
 
   /** Whether the rows, the hits, the seat and the ends of jobs have reached members that stay. */
   get isHandedOver(): boolean {
-    return this.tables.unplaced === 0 && this.counts.shares.isIdle && !this.#hasUnplacedKeys
+    return this.counts.isHandedOver && !this.#hasUnplacedKeys
   }
 
   /** The council's questions to late members. A leave need not wait for those, since the council goes on without them. */
@@ -273,7 +270,7 @@ export class Coordination implements Part {
   unfinished(): Pick<Unfinished, 'jobs' | 'tables'> | undefined {
     const [jobs, tables] = [
       this.leases.size,
-      this.tables.unconfirmed + Number(this.#hasUnplacedKeys),
+      Number(this.counts.isUnconfirmed) + Number(this.#hasUnplacedKeys),
     ]
     return jobs + tables > 0 ? { jobs, tables } : undefined
   }
@@ -289,7 +286,6 @@ export class Coordination implements Part {
     this.ownership.close()
     this.counts.close(error)
     this.#shards.close(error)
-    this.tables.close()
     this.council.close()
     this.leases.voter.close()
     this.leases.close(error)

@@ -1,6 +1,5 @@
 // Computes the rates of the cluster from two successive surveys.
 
-import { ownRequestsOf } from '../../agent/activity/summary.ts'
 import type { Survey } from '../../agent/http/activity-shapes.ts'
 
 type Report = Survey['members'][number]
@@ -9,7 +8,7 @@ const sum = <Row>(rows: readonly Row[], read: (row: Row) => number) =>
   rows.reduce((total, row) => total + read(row), 0)
 
 const TOTALS = {
-  requests: (report: Report) => sum(ownRequestsOf(report), (row) => row.count),
+  requests: (report: Report) => sum(report.requests, (row) => row.count),
   published: ({ topics }: Report) => sum(topics, (row) => row.published),
   jobs: ({ jobs }: Report) => sum(jobs, (row) => row.count),
   errors: ({ requests, topics, jobs }: Report) =>

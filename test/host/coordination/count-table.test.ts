@@ -1,19 +1,21 @@
 // Counts in windows: when a window begins and ends, and that memory stays bounded.
 
 import { expect, test } from 'vitest'
+import type { Change } from '../../../src/host/coordination/counts/changes.ts'
 import {
   mergeRow,
   readRow,
-  updateShare,
+  seal,
   writeRow,
 } from '../../../src/host/coordination/counts/count-row.ts'
-import { type Change, CountTable } from '../../../src/host/coordination/counts/count-table.ts'
+import { CountTable } from '../../../src/host/coordination/counts/count-table.ts'
 
-const HIT: Change = { key: 'tea', how: 'add', hits: 1, windowMs: 1000 }
+const HIT: Change = { key: 'tea', how: 'add', hits: 1, windowMs: 1000, limit: 0 }
 
 let nowMs = 0
 let evicted = 0
 let ids = 0
+const newId = () => `${++ids}`
 
 function tableOf(rowsMax = 10): CountTable {
   nowMs = 0
@@ -30,13 +32,16 @@ function tableOf(rowsMax = 10): CountTable {
 /** Writes the count of a table. Returns a function that delivers it, and returns the count there. */
 function transferFrom(table: CountTable) {
   const row = table.get('tea') ?? expect.unreachable()
-  updateShare(row, () => `${++ids}`)
+  seal(row, newId, nowMs)
   const text = JSON.stringify(writeRow('tea', row, nowMs))
   return (to: CountTable) => {
     const [key, other] = readRow(JSON.parse(text), nowMs)
     const there = to.get(key)
     if (there === undefined) to.put(key, other)
-    else mergeRow(there, other)
+    else {
+      seal(there, newId, nowMs)
+      mergeRow(there, other)
+    }
     return to.apply({ ...HIT, hits: 0 })
   }
 }
@@ -164,5 +169,5 @@ test('a count that moves a hundred times keeps its hits and a bounded size', () 
     table = tableOf()
     expect(deliver(table).hits).toBe(hits)
   }
-  expect(table.get('tea')?.shares).toHaveLength(32)
+  expect(table.get('tea')?.tallies).toHaveLength(32)
 })

@@ -1,6 +1,7 @@
 // Rate limits while the owner of a key is blocked, in virtual time.
 
 import { expect, test, vi } from 'vitest'
+import { countKeyOf } from '../../../src/adapters/limits/shared-counts.ts'
 import {
   expressStore,
   fastifyStore,
@@ -55,7 +56,7 @@ async function start(make: MakeHit, limit: number, options: WhenLateOptions = {}
     return await cluster.complete(all.then((counts) => ({ counts, ms: cluster.nowMs - startMs })))
   }
   const keyOfLast =
-    KEYS.find((key) => new Rendezvous(cluster.names).first(`api:${key}`) === 'n4') ?? ''
+    KEYS.find((key) => new Rendezvous(cluster.names).first(countKeyOf(`api:${key}`)) === 'n4') ?? ''
   return Object.assign(cluster, { hitAll, keyOfLast })
 }
 

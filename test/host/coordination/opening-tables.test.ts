@@ -9,7 +9,7 @@ import { simCluster } from '../../../src/testing/index.ts'
 const hit = (node: Node, key: string) =>
   SharedCounts.of(node).apply({ key, how: 'add', hits: 1, windowMs: 600_000 })
 
-test('many members that open their rate limits one after another cause no rumor', async () => {
+test('many members that open their rate limits one after another cause one rumor each', async () => {
   await using cluster = await simCluster({ nodes: 18, seed: 1 })
   await cluster.run(5000)
   const incarnations = () =>
@@ -23,7 +23,7 @@ test('many members that open their rate limits one after another cause no rumor'
     await cluster.run(50)
   }
   await cluster.run(15_000)
-  expect(Math.max(...incarnations().map((now, at) => now - (before[at] ?? 0)))).toBe(0)
+  expect(Math.max(...incarnations().map((now, at) => now - (before[at] ?? 0)))).toBe(1)
 })
 
 test('a member that restarts just after it lacked the table shares the counts later', async () => {
@@ -45,20 +45,21 @@ test('a member that restarts just after it lacked the table shares the counts la
 })
 
 test.each([0, 1500])(
-  'among many members, the first hit of a process that blocks for %d ms needs one exchange of status, the change and its copy',
+  'among many members, the first hit of a process that blocks for %d ms needs only the change and its copy',
   async (blockMs) => {
     await using cluster = await simCluster({ nodes: 18, seed: 1 })
     for (const node of cluster.nodes) SharedCounts.of(node)
     await cluster.run(5000)
-    const asked = cluster.nodes.map((node) => vi.spyOn(hostOf(node), 'request'))
+    const asked = cluster.nodes.map((node) => vi.spyOn(hostOf(node), 'beginRequest'))
     const count = hit(cluster.node('n1'), 'client')
     if (blockMs > 0) cluster.freeze('n1', blockMs)
     await cluster.run(8000)
     expect((await count).hits).toBe(1)
-    const names = asked.flatMap(({ mock }) => mock.calls.map(([, name]) => name))
-    const [rows, changes] = ['hearsay:limit-rows', 'hearsay:limit-changes']
-    // After its block, the process asks for the counts that others may have kept in its place.
-    expect(names.toSorted()).toEqual([changes, ...Array(blockMs > 0 ? 3 : 2).fill(rows)])
+    const calls = asked
+      .flatMap(({ mock }) => mock.calls)
+      .filter(([, name]) => name === 'hearsay:counts')
+    const ops = calls.map(([, , text]) => JSON.parse(String(text)).op)
+    expect(ops.toSorted()).toEqual(['changes', 'rows'])
   },
 )
 

@@ -19,7 +19,7 @@ async function clusterOf(...names: string[]) {
     notice,
   ) {
     const { member } = notice
-    const isOther = isOld(member.name) && !isOld(this.tables.host.selfName)
+    const isOther = isOld(member.name) && !isOld(this.host.selfName)
     const shown = isOther ? Object.create(member, { version: { value: 16 } }) : member
     memberChanged.call(this, { ...notice, member: shown })
   })

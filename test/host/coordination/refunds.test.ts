@@ -1,6 +1,7 @@
 // Hits of a rate limit that another process gives back stay refunded while their owner is blocked.
 
 import { expect, test } from 'vitest'
+import { countKeyOf } from '../../../src/adapters/limits/shared-counts.ts'
 import { expressStore } from '../../../src/adapters/limits.ts'
 import { Rendezvous } from '../../../src/host/base/rendezvous.ts'
 import { simCluster } from '../../../src/testing/index.ts'
@@ -13,7 +14,9 @@ async function start(limit: unknown) {
   const stores = cluster.nodes.map((node) => expressStore(node, 'api'))
   for (const store of stores) store.init({ windowMs: 900_000, limit })
   await cluster.run(3000)
-  const keys = KEYS.filter((key) => new Rendezvous(cluster.names).first(`api:${key}`) === 'n4')
+  const keys = KEYS.filter(
+    (key) => new Rendezvous(cluster.names).first(countKeyOf(`api:${key}`)) === 'n4',
+  )
   /** Returns the different counts after the last round. */
   const call = async (at: number, how: 'increment' | 'decrement', rounds = 1) => {
     let counts: unknown[] = []

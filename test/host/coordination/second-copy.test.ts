@@ -1,15 +1,16 @@
 // Counts of rate limits outlast crashes, restarts, blocks, and deployments of processes that have no limiter yet.
 
 import { describe, expect, test } from 'vitest'
+import { countKeyOf } from '../../../src/adapters/limits/shared-counts.ts'
 import { expressStore } from '../../../src/adapters/limits.ts'
 import { Rendezvous } from '../../../src/host/base/rendezvous.ts'
 import type { SimCluster } from '../../../src/testing/index.ts'
-import { settled } from './rig.ts'
+import { messagesOf, settled } from './rig.ts'
 
 const KEYS = Array.from({ length: 60 }, (_, at) => `client ${at}`)
 
 const ownersOf = ({ names }: SimCluster, key: string) =>
-  new Rendezvous(names).nearest(`login:${key}`, 2)
+  new Rendezvous(names).nearest(countKeyOf(`login:${key}`), 2)
 
 function storeOn(cluster: SimCluster, name: string, windowMs = 3_600_000) {
   const store = expressStore(cluster.node(name), 'login')
@@ -143,9 +144,46 @@ test('a copy that a block has made outlast its window adds nothing to the next o
   expect((await cluster.complete(storeOn(cluster, 'n2').get(key))).totalHits).toBe(1)
 })
 
-test('a member that is cut off from both copies refuses the clients that it has refused', async () => {
-  await using cluster = await withLimiters(4)
-  for (let round = 0; round < 5; round++) await hitAll(cluster, 'n1')
-  cluster.partition(['n1'])
-  expect(Math.min(...(await hitAll(cluster, 'n1')))).toBeGreaterThan(5)
+test('a hit that reaches a blocked owner also by a detour counts once', async () => {
+  await using cluster = await withLimiters(3)
+  cluster.freeze('n3', 800)
+  expect([await hitAll(cluster, 'n1'), await hitAll(cluster, 'n2')]).toEqual([[1], [2]])
+})
+
+describe('a count far below its limit', () => {
+  /** The member n1 sends hits one after the other to the owner n2, whose copy is at n3. */
+  async function start() {
+    const cluster = await withLimiters(3)
+    const key = KEYS.find((one) => `${ownersOf(cluster, one)}` === 'n2,n3') ?? expect.unreachable()
+    const store = expressStore(cluster.node('n1'), 'login')
+    store.init({ windowMs: 60_000, limit: 3200 })
+    const hit = async (count: number) => {
+      for (let at = 0; at < count; at++) await store.increment(key)
+    }
+    const countAfterKill = async () => {
+      cluster.kill('n2')
+      return (await cluster.complete(store.get(key))).totalHits
+    }
+    return Object.assign(cluster, { countAfterKill, hit })
+  }
+
+  test('costs one message and its answer for each hit', async () => {
+    await using cluster = await start()
+    const before = messagesOf(cluster)
+    await cluster.complete(cluster.hit(100))
+    expect(messagesOf(cluster) - before).toBe(200)
+  })
+
+  test('is copied within a second', async () => {
+    await using cluster = await start()
+    await cluster.complete(cluster.hit(5))
+    await cluster.run(1000)
+    expect(await cluster.countAfterKill()).toBe(5)
+  })
+
+  test('is copied when it has grown by a 32nd of the limit', async () => {
+    await using cluster = await start()
+    await cluster.complete(cluster.hit(150))
+    expect(await cluster.countAfterKill()).toBe(101)
+  })
 })

@@ -2,6 +2,7 @@
 
 import { describe, expect, test } from 'vitest'
 import { flexibleLimiter } from '../../../src/adapters/limits/flexible.ts'
+import { countKeyOf } from '../../../src/adapters/limits/shared-counts.ts'
 import { expressStore, nestStorage, type WhenLateOptions } from '../../../src/adapters/limits.ts'
 import { Rendezvous } from '../../../src/host/base/rendezvous.ts'
 import { messagesOf, settled } from './rig.ts'
@@ -26,7 +27,7 @@ async function start(options: WhenLateOptions, { nodes = 4, windowMs = 60_000 } 
     ]
     const keys = Array.from({ length: 999 }, (_, at) => `client ${at}`)
     const fits = (key: string) => before.first(key) === 'n1' && after.first(key) === later
-    return keys.find((key) => fits(prefix + key)) ?? expect.unreachable()
+    return keys.find((key) => fits(countKeyOf(prefix + key))) ?? expect.unreachable()
   }
   const [key, movingKey] = [keyOf('api:'), keyOf('api:', 'new')]
   const timed = async <T>(work: Promise<T>) => {
@@ -145,10 +146,19 @@ test('a hit does not wait for a stalled owner that only its caller has passed ov
   await cluster.run(1100)
   const ranking = new Rendezvous(cluster.names)
   const clients = Array.from({ length: 99 }, (_, at) => `other ${at}`)
-  const ownersOf = (client: string) => `${ranking.nearest(`api:${client}`, 2)}`
+  const ownersOf = (client: string) => `${ranking.nearest(countKeyOf(`api:${client}`), 2)}`
   const unaware = ownersOf(cluster.key) === 'n1,n3' ? 'n4' : 'n3'
   const client = clients.find((one) => ownersOf(one) === `n1,${unaware}`)
   expect(await cluster.hit('n2', 3, client ?? expect.unreachable())).toEqual(QUICK)
+})
+
+test('a read sees the hits that have passed while their owner was late', async () => {
+  await using cluster = await start({})
+  cluster.freeze('n1', 300)
+  for (const _ of [1, 2, 3]) await cluster.hit('n2', 1)
+  cluster.freeze('n2', 600)
+  const read = await cluster.complete(cluster.storeOn('n3').get(cluster.key))
+  expect(read.totalHits).toBe(3)
 })
 
 describe('a hit that is reported later', () => {
@@ -166,8 +176,14 @@ describe('a hit that is reported later', () => {
     await using cluster = await withUnreportedHit()
     const before = messagesOf(cluster)
     await cluster.run(10)
-    expect([messagesOf(cluster) - before, await cluster.count()]).toEqual([0, 1])
+    expect(messagesOf(cluster) - before).toBe(0)
     await cluster.run(100)
+    expect(messagesOf(cluster) - before).toBe(2)
+  })
+
+  test('counts before a read on another member, also if its process blocks', async () => {
+    await using cluster = await withUnreportedHit()
+    cluster.freeze('n2', 900)
     expect(await cluster.count()).toBe(2)
   })
 

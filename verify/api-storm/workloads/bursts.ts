@@ -1,13 +1,25 @@
-// Checks that exactly the limit passes, although members pass hits within their shares. For each client, all members
-// send a few hits, one member goes beyond the limit, and then all try again. Every second client is reported later.
+// Checks that exactly the limit passes, although members pass hits within their shares, and that each fault lets only the
+// stated number of further hits pass. For each client, all members send a few hits, one member goes beyond the limit, and
+// all try again. A second later that member offers half of the limit once more. Every second client is reported later.
 
 import { expressStore, type WindowStore } from 'hearsay/limits'
+import type { Outage } from '../outages.ts'
 import type { Call, Run, World } from '../world.ts'
-import { hasCouncil } from './council.ts'
+import { hasDetour, stopsIn, wasEmpty } from './conditions.ts'
 
 const LIMIT = 64
 /** The steps of a client follow each other after this time. */
 const STEP_MS = 30
+/** A member that ends or blocks may hide its share, and as many hits that it has not copied. */
+const HIDDEN = 2 * (LIMIT / 32)
+/** Its hits of this time may be on their way, plus the delays of a new connection. */
+export const LAG_MS = 100
+export const LAG_DELAYS = 12
+/** A hit that has waited for such a member counts this often at most. */
+export const TRIES_MAX = 3
+const BRIEF_MS = 900
+
+type Hit = Call<number>
 
 export class Bursts {
   readonly #world: World
@@ -44,21 +56,55 @@ export class Bursts {
     const steps = [sendFromAll, sendFromAll, () => send(first, LIMIT + 1), sendFromAll]
     for (const [at, step] of steps.entries()) world.cluster.after(at * STEP_MS, step)
     world.cluster.after(1000, sendFromAll)
+    world.cluster.after(1000, () => send(first, LIMIT / 2))
   }
 
-  /** Judges the clients whose hits were all answered in a period that `isJudged` accepts. */
-  check(isJudged: (fromMs: number, toMs: number) => boolean): void {
-    for (const hits of this.#clients) {
-      const [first] = hits
-      if (first === undefined || hits.some(({ value }) => value === undefined)) continue
-      const toMs = Math.max(...hits.map(({ settledMs }) => settledMs))
-      if (!isJudged(first.atMs, toMs)) continue
-      const passed = hits.filter(({ value = 0 }) => value <= LIMIT).length
-      // Members that have lost most seats in silence cannot tell that from a partition.
-      const least = hasCouncil(this.#world, first.atMs, toMs) ? LIMIT : LIMIT / 2
-      const isExact = passed >= Math.min(least, hits.length) && passed <= LIMIT
-      const text = `begins ${hits.length} hits, of which ${passed} pass a limit of ${LIMIT}`
-      this.#world.checkThat('exactly the limit passes', 'delivery', first, isExact, text)
-    }
+  check(): void {
+    for (const hits of this.#clients) checkBurst(this.#world, hits)
   }
+}
+
+const passes = ({ value }: Hit) => value !== undefined && value <= LIMIT
+
+function checkBurst(world: World, hits: readonly Hit[]): void {
+  const [first] = hits
+  if (first === undefined) return
+  const answered = hits.filter(({ value }) => value !== undefined)
+  const [fromMs, toMs] = [first.atMs, Math.max(first.atMs, ...answered.map((one) => one.settledMs))]
+  world.count('burst')
+  // The counts of a cluster without a store end with its last member.
+  if (wasEmpty(world, fromMs, toMs)) return
+  const outages = world.outagesIn(fromMs, toMs).filter((one) => !isHarmless(world, one, toMs))
+  const kills = stopsIn(world, fromMs, toMs).filter(({ isKilled }) => isKilled)
+  const faults = [...outages, ...kills.map(({ endMs }) => ({ fromMs: endMs, overMs: endMs }))]
+  const hasFullQueues = world.plan.hasTinyLimits === true && fromMs < world.recoveredMs
+  const lagMs = LAG_MS + LAG_DELAYS * world.plan.delayMs + world.slackMs
+  const isUnderWay = ({ atMs, settledMs }: Hit) =>
+    faults.some((fault) => atMs <= fault.fromMs && settledMs >= fault.fromMs - lagMs)
+  const hasWaited = ({ atMs, settledMs }: Hit) =>
+    hasFullQueues || faults.some((fault) => atMs <= fault.overMs && settledMs >= fault.fromMs)
+  const passed = hits.filter(passes)
+  const sides = Map.groupBy(passed, ({ run }) => (hasFullQueues ? run : sideOf(run, outages)))
+  const mostOfSide = Math.max(0, ...sides.values().map(({ length }) => length))
+  const most = LIMIT + HIDDEN * faults.length + passed.filter(isUnderWay).length
+  // A hit without an answer may have counted.
+  const doubled = (TRIES_MAX - 1) * hits.filter(hasWaited).length + hits.length - answered.length
+  const holds = mostOfSide <= most && passed.length >= Math.min(answered.length, LIMIT - doubled)
+  const isCalm = faults.length === 0 && !hasFullQueues
+  const check = isCalm ? 'exactly the limit passes' : 'limit holds its bound in a fault'
+  const text = `begins ${hits.length} hits, of which ${passed.length} pass a limit of ${LIMIT}, and ${mostOfSide} on one side`
+  if (answered.length > most || isCalm) world.checkThat(check, 'delivery', first, holds, text)
+}
+
+/** Whether no member stays silent for a second: the pause is short, or the path has a detour. */
+function isHarmless(world: World, outage: Outage, toMs: number): boolean {
+  const isBrief = outage.kind === 'pause' && outage.toMs - outage.fromMs + world.slackMs < BRIEF_MS
+  return isBrief || hasDetour(world, outage, toMs)
+}
+
+/** Processes with the same side count together. A fault of the network that is no partition may leave each of them alone. */
+function sideOf(run: Run, outages: readonly Outage[]): string {
+  const splits = outages.filter(({ kind }) => kind !== 'pause')
+  const isPartition = ({ kind }: Outage) => kind === 'partition' || kind === 'halves'
+  return splits.every(isPartition) ? `${splits.map((one) => one.separates(run.name, ''))}` : run.id
 }

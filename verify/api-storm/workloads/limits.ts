@@ -4,7 +4,7 @@
 
 import { expressStore, type WindowStore } from 'hearsay/limits'
 import { type Call, type MakeWorkload, NEVER, type Run, type World } from '../world.ts'
-import { Bursts } from './bursts.ts'
+import { Bursts, LAG_DELAYS, LAG_MS, TRIES_MAX } from './bursts.ts'
 import { isCalm, isConnected, REFILL_MS, stopsIn, wasEmpty } from './conditions.ts'
 
 const ACTIVE_MS = 5000
@@ -14,11 +14,6 @@ const CLIENTS = 4
 const BURST_EVERY_MS = 1500
 const USERS = 8
 const LOGINS = 2
-/** A hit without an answer counts this often at most. */
-const TRIES_MAX = 3
-/** The second copy may lag by this time, plus the delays of a new connection. */
-const LAG_MS = 100
-const LAG_DELAYS = 12
 /** An answer may be under way for this long when its sender ends. */
 const STALL_MS = 1000
 /** A new member has its copies after this time. */
@@ -85,13 +80,7 @@ export const limits: MakeWorkload = (world, random) => {
       if (reads.length === 0) world.violations.push({ rule: 'errors', what: 'no count was read' })
       for (const { key, call } of reads) checkCount(world, key, call, hitsByKey.get(key) ?? [])
       for (const logins of loginsByKey.values()) checkLogins(world, logins)
-      bursts.check((fromMs, toMs) => {
-        const isKilled = (run: Run) => run.isKilled
-        const stops = stopsIn(world, fromMs - REFILL_MS, toMs)
-        return (
-          isCalm(world, fromMs, toMs) && !stops.some(isKilled) && !wasEmpty(world, fromMs, toMs)
-        )
-      })
+      bursts.check()
     },
   }
 }

@@ -1,5 +1,5 @@
-// Checks that no stop of all members and no partition gives a client fresh quota. Clients use up their limit, or more than
-// half of it, and later try again at all members. Some are reset, and must stay so. During a partition, new clients come too.
+// Checks that no stop of all members and no partition gives a client fresh quota. Clients use up their limit, or a part
+// of it, and later try again at all members. Some are reset, and must stay so. During a partition, new clients come too.
 
 import { expressStore, type WindowStore } from 'hearsay/limits'
 import { KNOWN_MS } from '../outages.ts'
@@ -9,19 +9,20 @@ import { isCalm, isOnlyFault, stopsIn } from './conditions.ts'
 import { drawStorePlan, troublesOf } from './stored.ts'
 
 const LIMIT = 8
-const HALF = LIMIT / 2
-const USED = HALF + 2
-/** All members and the store have a count after this time. */
+/** The keepers and the store have a count after this time. */
 const SPREAD_MS = 1000
 /** A member knows after this time that it is cut off. */
 const CUT_KNOWN_MS = 5000
 const VISITORS = 20
+const SEATS_MAX = 5
 
 type Hit = Call<number>
 
 interface Client {
   readonly key: string
   readonly kind: 'refused' | 'used' | 'reset' | 'new'
+  /** The number of its first hits. */
+  readonly used: number
   /** Its first hits, and its reset. */
   readonly first: Call<unknown>[]
   readonly later: Hit[]
@@ -46,17 +47,17 @@ export const quotas: MakeWorkload = (world, random) => {
   const ofKind = (kind: Client['kind']) => clients.filter((one) => one.kind === kind)
 
   function add(kind: Client['kind']): Client {
-    const client = { key: `client ${clients.length}`, kind, first: [], later: [] }
+    const used = { new: 0, used: 1 + (clients.length % (LIMIT - 1)) }[kind as string] ?? LIMIT + 1
+    const client = { key: `client ${clients.length}`, kind, used, first: [], later: [] }
     clients.push(client)
     return client
   }
 
   function begin(run: Run, kind: Client['kind']): void {
-    const { first, key } = add(kind)
+    const { first, key, used } = add(kind)
     const reset = () => first.push(world.call(run, 'reset', () => storeOf(run).resetKey(key)))
     const work = async () => {
-      for (let at = 0; at < (kind === 'used' ? USED : LIMIT + 1); at++)
-        await storeOf(run).increment(key)
+      for (let at = 0; at < used; at++) await storeOf(run).increment(key)
       // The store must have the refusal first.
       if (kind === 'reset') void world.sleep(run, SPREAD_MS).then(reset)
     }
@@ -101,17 +102,14 @@ export const quotas: MakeWorkload = (world, random) => {
     check() {
       const troubles = troublesOf(world)
       for (const client of clients)
-        if (client.kind === 'new') checkNew(world, client)
+        if (client.kind === 'new') checkSplit(world, client)
         else checkClient(world, client, troubles)
     },
   }
 }
 
-function checkClient(
-  world: World,
-  { first, kind, later }: Client,
-  troubles: ReturnType<typeof troublesOf>,
-): void {
+function checkClient(world: World, client: Client, troubles: ReturnType<typeof troublesOf>): void {
+  const { first, kind, later, used } = client
   if (first.length < (kind === 'reset' ? 2 : 1) || first.some(({ error }) => error)) return
   const [beginMs, spreadMs] = [first[0]?.atMs ?? 0, lastMs(first) + SPREAD_MS + world.slackMs]
   const isKept =
@@ -142,24 +140,51 @@ function checkClient(
       one.value === 1,
       `is ${one.value}`,
     )
-  else if (isSteady(world, one.atMs, lastMs(later)) || isOnlySplit(world, later)) {
+  else if (isSteady(world, one.atMs, lastMs(later))) {
     const passed = hits.filter(passes).length
-    const text = `begins hits of which ${passed} pass, after ${USED} of ${LIMIT}`
-    const isSplit = isOnlySplit(world, later)
-    const check = isSplit ? 'both sides pass the rest once' : 'used quota outlasts a full stop'
-    const holds = isSplit ? passed <= LIMIT - USED : passed === LIMIT - USED
-    world.checkThat(check, isSplit ? 'partition' : 'restart', one, holds, text)
-  }
+    const text = `begins hits of which ${passed} pass, after ${used} of ${LIMIT}`
+    world.checkThat(
+      'used quota outlasts a full stop',
+      'restart',
+      one,
+      passed === LIMIT - used,
+      text,
+    )
+  } else checkSplit(world, client)
 }
 
-/** The side with the voters passes the limit, and the other one half of it. */
-function checkNew(world: World, { later }: Client): void {
+/** One side passes the rest of the limit, and the other one rejects. Both may count if no majority and no store decides. */
+function checkSplit(world: World, { later, used }: Client): void {
   const [one] = later
   if (one === undefined || !isOnlySplit(world, later)) return
-  const passed = later.filter(passes).length
-  const holds = passed >= HALF && passed <= LIMIT + HALF
-  const text = `begins hits of which ${passed} pass a limit of ${LIMIT}`
-  world.checkThat('cut-off side passes half', 'partition', one, holds, text)
+  const [outage] = world.outagesIn(one.atMs, one.atMs)
+  const isApart = ({ name }: Run) => outage?.separates(one.run.name, name) === true
+  const sides = [true, false].map((side) => later.filter(({ run }) => isApart(run) === side))
+  const [fewer = 0, more = 0] = sides
+    .map((hits) => hits.filter(passes).length)
+    .sort((a, b) => a - b)
+  const voters = world.runs.filter(
+    (run) => votes(run) && run.startMs < one.atMs && run.stopMs > one.atMs,
+  )
+  const apart = voters.filter(isApart).length
+  const isAnswered = (hits: readonly Hit[]) => hits.some(({ value }) => value !== undefined)
+  const text = `begins hits of which ${more} and ${fewer} pass, after ${used} of ${LIMIT}`
+  // A side without a copy of a low count begins it again.
+  const rest = 2 * used > LIMIT ? LIMIT - used : LIMIT
+  world.checkThat('no side passes more than the rest', 'partition', one, more <= rest, text)
+  if (!mustDecide(world, apart, voters.length, one.atMs)) return
+  const holds = !sides.every(isAnswered) && (!sides.some(isAnswered) || more >= LIMIT - used)
+  world.checkThat('cut-off side rejects', 'partition', one, holds, text)
+}
+
+/** Whether each voter has a seat, so that the larger side or the store decides. */
+function mustDecide(world: World, apart: number, voters: number, atMs: number): boolean {
+  const hasStore = world.database?.troubles.every(({ fromMs }) => fromMs > atMs) === true
+  return (
+    voters <= SEATS_MAX &&
+    world.plan.membersPerHost === undefined &&
+    (2 * apart !== voters || hasStore)
+  )
 }
 
 const passes = ({ value = NEVER }: Hit) => value <= LIMIT

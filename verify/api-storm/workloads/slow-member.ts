@@ -70,7 +70,7 @@ export const slowMember: MakeWorkload = (world, random) => {
     act() {},
     check() {
       calls.check()
-      bursts.check(() => true)
+      bursts.check()
     },
   }
 }

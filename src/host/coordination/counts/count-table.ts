@@ -1,71 +1,24 @@
-// Counts in windows of time: the rows that one member keeps for all. Their number is bounded.
+// Applies changes to counts in windows of time. The number of counts is bounded.
 
 import type { Millis } from '../../../core/index.ts'
 import { ExpiringRows } from '../../base/expiring-rows.ts'
-import { fieldsOf, numberOf, textOf } from '../../base/fields.ts'
+import type { Change, Count, OverLimit } from './changes.ts'
 import { type CountRow, emptyRow, leftMsOf } from './count-row.ts'
 
-/** A change of a count. */
-export interface Change {
-  readonly key: string
-  /** `add` begins a window if there is none; `set` begins a new one; `delete` ends it. */
-  readonly how: 'add' | 'set' | 'delete'
-  /** What to add, or the new count. Adding nothing reads. */
-  readonly hits: number
-  /** The length of a new window. 0: without an end. */
-  readonly windowMs: Millis
-  /** The count may fall below zero, and a window may begin with any count, also zero. */
-  readonly isSigned?: boolean | undefined
-  /** A count that has returned to zero begins a new window. */
-  readonly restartsAtZero?: boolean | undefined
-  readonly over?: OverLimit | undefined
-  /** The limit with which the caller compares the count; 0 if it does not tell. */
-  readonly limit?: number | undefined
-  /** The hits are within the share of their sender, so they wait for no recall. */
-  readonly isCovered?: boolean
-}
+const NONE: Count = { hits: 0, leftMs: 0 }
+/** A count with a longer window is stored. */
+const STORED_AFTER_MS = 60_000
+/** A shorter window is over before its count would be missed in a partition. */
+const WIDE_AFTER_MS = 2000
+/** A row outlasts its window for as long as an old folder is read, at most. */
+const TOMBSTONE_MS_MAX = 30 * 86_400_000
 
-/** Begins the window anew when a count is over its limit. */
-export interface OverLimit {
-  readonly limit: number
-  readonly windowMs: Millis
-  /** At every hit over the limit, or at every one with twice the length. */
-  readonly at: 'every' | 'doubled'
-}
-
-export interface Count {
-  readonly hits: number
-  /** Until the window ends. -1: it has no end. */
-  readonly leftMs: Millis
-  /** The count includes the hits at earlier owners. Only an answer to another member has this. */
-  readonly hasTravelled?: boolean
-}
-
-export const NONE: Count = { hits: 0, leftMs: 0 }
-
-/** Checks a count that another member has sent. */
-export function readCount(value: unknown): Count {
-  const { hits, leftMs, hasTravelled } = fieldsOf(value)
-  const count = { hits: numberOf(hits), leftMs: numberOf(leftMs) }
-  return hasTravelled === true ? { hasTravelled, ...count } : count
-}
-
-/** Checks a change that another member has sent. One invalid count would make each transfer with it invalid. */
-export function readChange(value: unknown): Change {
-  const { key, hits, windowMs, limit = 0 } = fieldsOf(value)
-  textOf(key)
-  for (const number of [hits, windowMs, limit]) numberOf(number)
-  return value as Change
-}
-
-/** How long a deleted count without an end is remembered, in case another member sends it again. */
-export const TOMBSTONE_MS = 600_000
-
-export const isSpent = (hits: number, limit: number | undefined) => !!limit && hits >= limit
+export const isSpent = (hits: number, limit: number) => limit > 0 && hits >= limit
+export const isNear = (hits: number, limit: number) => hits > limit / 2
 
 const isUnspent = ({ hits, limit, state }: CountRow) => state !== 'set' && !isSpent(hits, limit)
 /** A flood of clients with one hit each displaces no other count, and those of refused clients go last. */
-const EVICTED_FIRST = [(row: CountRow) => row.hits <= 1 && isUnspent(row), isUnspent]
+export const EVICTED_FIRST = [(row: CountRow) => row.hits <= 1 && isUnspent(row), isUnspent]
 
 export class CountTable {
   readonly #now: () => Millis
@@ -83,8 +36,8 @@ export class CountTable {
     return this.#rows.keys(this.#now())
   }
 
-  get(key: string): CountRow | undefined {
-    return this.#rows.get(key, this.#now())
+  get(key: string, now = this.#now()): CountRow | undefined {
+    return this.#rows.get(key, now)
   }
 
   drop(key: string): void {
@@ -97,47 +50,55 @@ export class CountTable {
   }
 
   /** Changes a count, and returns it. A deleted one is returned as it was. */
-  apply(change: Change): Count {
+  apply(change: Change, now = this.#now()): Count {
     const { key, how, hits, windowMs, isSigned, restartsAtZero, over } = change
-    const now = this.#now()
     const row = this.#rows.get(key, now) ?? emptyRow()
-    if (how === 'delete') return erase(row, now)
-    const isNew = how === 'set' || row.state === 'deleted' || (restartsAtZero && row.hits === 0)
-    if (how === 'add' && !isSigned && (hits === 0 || (isNew && hits < 0))) return countOf(row, now)
+    const count = countOf(row, now)
+    if (how === 'get') return count
+    if (how === 'delete') return erase(row, now, count)
+    const isNew = how === 'set' || count === NONE || (restartsAtZero && row.hits === 0)
+    if (how === 'add' && !isSigned && (hits === 0 || (isNew && hits < 0))) return count
     const before = isNew ? 0 : row.hits
     row.hits = isSigned ? before + hits : Math.max(0, before + hits)
     row.isChanged = true
     if (isNew || hits > 0) row.limit = change.limit
     if (isNew) {
-      row.untilMs = endOf(windowMs, now)
-      row.state = how === 'set' ? 'set' : 'counting'
+      setWindow(row, how === 'set' ? 'set' : 'counting', windowMs, now)
       this.put(key, row, now)
     }
     if (over !== undefined) lengthen(row, over, now)
+    widen(row, now)
     return countOf(row, now)
   }
 }
 
-function erase(row: CountRow, now: Millis): Count {
-  const count = countOf(row, now)
+/** Without a known limit, each count of several hits may be near it. */
+export function widen(row: CountRow, now: Millis): void {
+  row.isWide ||= isNear(row.hits, row.limit || 2) && row.endMs >= now + WIDE_AFTER_MS
+}
+
+function erase(row: CountRow, now: Millis, count: Count): Count {
   row.hits = 0
   row.state = 'deleted'
   row.isChanged = true
-  if (row.untilMs === Number.POSITIVE_INFINITY) row.untilMs = now + TOMBSTONE_MS
+  row.endMs = now
+  row.untilMs = Math.min(row.untilMs, now + TOMBSTONE_MS_MAX)
   return count
 }
 
 function lengthen(row: CountRow, { limit, windowMs, at }: OverLimit, now: Millis): void {
   if (row.hits <= limit) return
   const factor = at === 'doubled' ? 2 ** (row.hits - limit - 1) : 1
-  row.untilMs = endOf(Math.min(windowMs * factor, Number.MAX_SAFE_INTEGER), now)
-  row.state = 'set'
+  setWindow(row, 'set', Math.min(windowMs * factor, Number.MAX_SAFE_INTEGER), now)
 }
 
-function endOf(windowMs: Millis, now: Millis): Millis {
-  return windowMs === 0 ? Number.POSITIVE_INFINITY : now + windowMs
+function setWindow(row: CountRow, state: CountRow['state'], windowMs: Millis, now: Millis): void {
+  row.state = state
+  row.endMs = windowMs === 0 ? Number.POSITIVE_INFINITY : now + windowMs
+  row.untilMs = Math.max(row.endMs, Math.min(row.untilMs, now + TOMBSTONE_MS_MAX))
+  if (windowMs === 0 || windowMs > STORED_AFTER_MS) row.stamp ||= 1
 }
 
-function countOf(row: CountRow, now: Millis): Count {
-  return row.state === 'deleted' ? NONE : { hits: row.hits, leftMs: leftMsOf(row, now) }
+function countOf({ endMs, hits, state }: CountRow, now: Millis): Count {
+  return state === 'deleted' || endMs <= now ? NONE : { hits, leftMs: leftMsOf(endMs, now) }
 }

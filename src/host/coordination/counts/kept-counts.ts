@@ -1,294 +1,182 @@
-// The counts of rate limits that this member keeps. Two members have each count: its owner changes it, and the
-// next member holds a copy, from which it goes on if the owner fails. Members without a limiter are standbys.
-// The entries of lasting-counts.ts travel as wide rows of the same table.
+// The counts that this member keeps: it changes those that it owns, and holds copies of others.
 //
-// Invariant: while counts are on their way here, only a *current* row answers a hit. A row is current at the
-// member that has last counted in it, until that member hands it to a new owner. A copy is not, since it may lag.
-// Nor is any row after a block of this process, since the next member may have counted meanwhile.
+// A change goes through three steps. `waitOf` says whether it must wait: for the count to arrive (arrivals.ts), for a
+// refusal to be stored, or for shares to return (recalls.ts). `apply` changes the row. The row then goes to the other
+// keepers and to the storage: at once if losing the change would cost more than a share, and else with the next group.
 
 import type { Millis } from '../../../core/index.ts'
-import type { Alarm } from '../../base/clock.ts'
 import { fieldsOf, listOf } from '../../base/fields.ts'
-import { warnEachMinute } from '../../base/warning-limit.ts'
-import type { Faults } from '../../reports/faults/faults.ts'
+import { invariant } from '../../base/invariant.ts'
 import type { StoredRows } from '../../state/storage/stored-rows.ts'
 import type { CoordinationHost } from '../base/host.ts'
-import { STATUS_MS } from '../base/times.ts'
-import type { TableHandOver } from '../hand-over/hand-over.ts'
-import { isWide } from '../hand-over/placement.ts'
-import type { Tables } from '../hand-over/tables.ts'
+import type { Arrivals } from './arrivals.ts'
+import type { Change, Count } from './changes.ts'
 import {
+  areRelated,
   type CountRow,
-  hasTravelled,
   type Merged,
   mergeRow,
   readRow,
   replaceRow,
-  updateShare,
+  seal,
+  sumOf,
   writeRow,
 } from './count-row.ts'
-import { type Change, type Count, CountTable, isSpent } from './count-table.ts'
-import { ENTRIES_MAX, type Entry, LastingCounts, writeEntry } from './lasting-counts.ts'
-import { Recalls } from './recalls.ts'
-
-const REPLICAS = 2
-const ROWS_MAX = 200_000
-/**
- * A change waits for its count until rows have been expected for this long. With a row at hand, or
- * after a block, only the latest hits are at stake.
- */
-const ARRIVAL_MS = 10_000
-const LATEST_HITS_MS = 2000
-/** A process with a limiter reads its clock this often, to notice its own blocks. */
-const BEAT_MS = 250
-const FULL = `this node keeps ${ROWS_MAX} counts of rate limits and forgets some, those of refused clients last; use shorter windows or more members`
-const UNSTORED = `too many clients are near their rate limits to store them all (up to ${ENTRIES_MAX}), so some may pass again after a partition or a stop of all members; use shorter windows`
-const UNTAKEN =
-  'this node leaves, and no member that stays can keep its counts of rate limits, so refused clients may pass again; keep one member running that accepts connections'
+import { type CountTable, isSpent, widen } from './count-table.ts'
+import type { Keepers } from './keepers.ts'
+import { REPLICAS } from './placement.ts'
+import { type Recalls, SHARE_MAX } from './recalls.ts'
+import type { StoredCounts } from './stored-counts.ts'
+import type { Transfers } from './transfers.ts'
 
 export interface KeptParts {
-  readonly tables: Tables
-  readonly faults: Faults
+  readonly host: CoordinationHost
   readonly rows: StoredRows
-  /** Whether other members may pass hits behind a partition, and have the greater right to. */
-  readonly isCutOff: () => boolean
+  readonly table: CountTable
+  readonly keepers: Keepers
+  readonly arrivals: Arrivals
+  readonly transfers: Transfers
+  readonly recalls: Recalls
+  readonly stored: StoredCounts
 }
 
 export class KeptCounts {
-  readonly handOver: TableHandOver
-  readonly recalls: Recalls
-  readonly lasting: LastingCounts
-  readonly #host: CoordinationHost
-  readonly #isCutOff: () => boolean
-  readonly #table: CountTable
-  readonly #onOwners: () => void
-  readonly #beat: Alarm
-  #awakeMs = Number.POSITIVE_INFINITY
-  /** When the last block ended. */
-  #wokeMs = Number.NEGATIVE_INFINITY
-  /** Rises with each block. */
-  #epoch = 1
-  #ids = 0
-  #hasNewOwners = false
-  #hasStoredLowCounts = false
+  readonly #parts: KeptParts
+  #tallies = 0
 
-  /** `onOwners` is called in a process with a limiter: at each beat, and when the owners change. */
-  constructor({ faults, isCutOff, rows, tables }: KeptParts, onOwners: () => void) {
-    const { clock, logger } = tables.host
-    const warnOfEvicted = tables.overflow(FULL)
-    const table = new CountTable(clock.now, ROWS_MAX, (rows) => {
-      warnOfEvicted(rows)
-      faults.count('limit', 'counts of rate limits', rows)
-    })
-    const lasting = new LastingCounts({
-      ...{ clock, rows, table, newId: this.newId },
-      onRestored: () => {
-        this.handOver.open()
-        this.handOver.rebalancer.scan()
-      },
-      onFull: () => {
-        warnEachMinute(tables.host, {}, UNSTORED)
-        faults.count('limit', 'stored counts of rate limits')
-      },
-    })
-    this.lasting = lasting
-    this.#isCutOff = isCutOff
-    this.#host = tables.host
-    this.#table = table
-    this.recalls = new Recalls(tables.host, table)
-    this.#onOwners = onOwners
-    this.#beat = clock.alarm(() => this.#onBeat())
-    this.handOver = tables.add<CountRow | Entry>({
-      name: 'hearsay:limit-rows',
-      replicas: REPLICAS,
-      hasStandbys: true,
-      trustsLeavers: true,
-      keys: () => table.keys().concat(lasting.keys()),
-      get: (key) => (isWide(key) ? lasting.get(key) : table.get(key)),
-      write: (key, row, to) => ('stamp' in row ? this.#writeEntry(row) : this.#write(key, row, to)),
-      merge: (written, from) => {
-        const { entry } = fieldsOf(written)
-        return entry === undefined ? this.#merge(written, from) : this.#mergeEntry(entry)
-      },
-      // An entry stays, since this member may write the store.
-      drop: (key) => table.drop(key),
-      isOptional: isWide,
-      onLeave: () => this.handOver.copies.flush(),
-      onOwners: () => this.#ownersChanged(),
-      onUntaken: (counts, members) => logger.warn({ counts, members }, UNTAKEN),
-    })
+  constructor(parts: KeptParts) {
+    this.#parts = parts
   }
 
-  readonly newId = (): string => `${this.#host.processId}-${++this.#ids}`
-
-  /** Makes this member an owner of counts. */
-  use(): void {
-    this.handOver.use()
-    this.#onBeat()
+  isCurrent(row: CountRow | undefined): boolean {
+    return row?.currentIn === this.#parts.arrivals.epoch
   }
 
-  close(): void {
-    this.#beat.clear()
+  // ---- changes ----------------------------------------------------------------------------
+
+  /** Resolves when the change may be tried again. Undefined if it may be applied now. */
+  waitOf(change: Change, now: Millis): Promise<unknown> | undefined {
+    const { arrivals, recalls, table } = this.#parts
+    const row = table.get(change.key, now)
+    const arrival = this.isCurrent(row) ? undefined : arrivals.wait()
+    return arrival ?? (row && this.#refusalStored(change.key, row)) ?? recalls.before(change, row)
   }
 
-  ownerOf(key: string): string {
-    return this.handOver.placement.ranking.first(key) ?? this.#host.selfName
-  }
-
-  /** When the last block of this process ended. */
-  lastWakeMs(nowMs: Millis): Millis {
-    this.#noticeBlock(nowMs)
-    return this.#wokeMs
-  }
-
-  /** Resolves when the count has arrived, its shares are back, or its refusal is stored. Undefined if a change need not wait. */
-  waitOf(change: Change): Promise<unknown> | undefined {
-    const { key } = change
-    return this.#arrivalOf(key) ?? this.lasting.revive(key)?.storing ?? this.recalls.before(change)
-  }
-
-  #arrivalOf(key: string): Promise<void> | undefined {
-    const nowMs = this.#host.clock.now()
-    const wokeMs = this.lastWakeMs(nowMs)
-    const row = this.#table.get(key)
-    if (row?.currentIn === this.#epoch) return undefined
-    const lacksAll = row === undefined && nowMs > wokeMs + ARRIVAL_MS
-    return this.handOver.arrivals.wait(lacksAll ? ARRIVAL_MS : LATEST_HITS_MS)
-  }
-
-  /** Changes a count, and sends it to its other owners. */
-  apply(change: Change): Count {
-    const { key, how, hits, limit } = change
-    const count = this.#rationed(change, this.#table.apply(change))
-    const row = this.#table.get(key)
-    if (row === undefined) return count
-    if (row.isChanged) {
-      row.source = undefined
-      const hasCrossed = isSpent(row.hits, limit) && !isSpent(row.hits - hits, limit)
-      this.#spread(key, row, hasCrossed || how !== 'add')
-      this.#follow(key, row, hasCrossed || how !== 'add')
-      if (change.over === undefined) this.recalls.after(key, row)
+  apply(change: Change, now: Millis): Count {
+    const { arrivals, host, keepers, recalls, rows, table, transfers } = this.#parts
+    const { key, how } = change
+    const count = table.apply(change, now)
+    const row = table.get(key, now)
+    if (row?.isChanged !== true) return count
+    const copied = sumOf(row.tallies)
+    const hasTurned =
+      how === 'set' || how === 'delete' || isRefusing(row) !== isSpent(copied, row.limit)
+    const lagMax = isRefusing(row) ? Number.POSITIVE_INFINITY : (row.limit || row.hits) * SHARE_MAX
+    row.source = undefined
+    row.currentIn = arrivals.epoch
+    transfers.copy(key, row, hasTurned || Math.abs(row.hits - copied) > lagMax)
+    // A node that leaves may have counted because no other member seemed to stay.
+    if (keepers.self.role === 'none') transfers.move(key, row)
+    // The members with the copies must notice a quick restart of this process, to send them back.
+    if (host.roster.hasOthers) host.roster.announceBootId()
+    if (hasTurned && row.stamp > 0) {
+      row.flush = undefined
+      this.save(key, row)
+      void (isRefusing(row) ? this.#refusalStored(key, row) : rows.flush())
     }
-    return hasTravelled(row) ? { hasTravelled: true, ...count } : count
+    if (change.over === undefined) recalls.after(key, row)
+    return count
   }
 
-  /**
-   * A side that is cut off refuses hits beyond the first half of a limit. The other side passes the whole limit,
-   * since it cannot tell a partition from a lost host. Limiters block a client at the first hit over its limit, so the answer is higher.
-   */
-  #rationed({ how, hits, limit = 0 }: Change, count: Count): Count {
-    const isInSecondHalf = count.hits > Math.ceil(limit / 2) && count.hits <= limit
-    if (how !== 'add' || hits <= 0 || !isInSecondHalf || !this.#isCutOff()) return count
-    return { hits: limit + hits + 1, leftMs: count.leftMs }
+  /** The changes of a spent count wait until the storage has it, unless that fails or is behind. */
+  #refusalStored(key: string, row: CountRow): Promise<unknown> | undefined {
+    if (row.flush === true || row.stamp === 0 || !isRefusing(row)) return undefined
+    if (row.flush === undefined) {
+      this.save(key, row)
+      const flush = this.#parts.rows.flush()?.then(() => {
+        if (row.flush === flush) row.flush = true
+      })
+      row.flush = flush ?? true
+    }
+    return row.flush === true ? undefined : row.flush
   }
 
-  #follow(key: string, row: CountRow, isUrgent: boolean): void {
-    const wideKey = this.lasting.follow(key, row)
-    if (wideKey === undefined) return
-    const { copies, placement, rebalancer } = this.handOver
-    if (!placement.has(this.#host.selfName)) return rebalancer.replicate(wideKey)
-    rebalancer.markPlaced(wideKey)
-    copies.send(wideKey, isUrgent)
+  save(key: string, row: CountRow): void {
+    this.#seal(row)
+    this.#parts.stored.save(key, row)
   }
 
-  #writeEntry(entry: Entry): object {
-    return { entry: writeEntry(entry, this.#host.clock.now()) }
+  #seal(row: CountRow): void {
+    const { clock, processId } = this.#parts.host
+    seal(row, () => `${processId}-${++this.#tallies}`, clock.now() + clock.wallOffset())
   }
 
-  /** The sender gives an entry to all its owners. */
-  #mergeEntry(written: unknown): undefined {
-    const wideKey = this.lasting.merge(written)
-    if (wideKey !== undefined) this.handOver.rebalancer.markPlaced(wideKey)
-    this.#host.roster.announceBootId()
+  // ---- rows of other members --------------------------------------------------------------
+
+  /** A current row that goes to its owner is current there from now on. `keepers` names all that receive or have the row. */
+  write(key: string, row: CountRow, to: string): object {
+    const { host, keepers } = this.#parts
+    const { placement } = keepers
+    const isCurrent = (this.isCurrent(row) && to === placement.ownerOf(key)) || undefined
+    if (isCurrent) row.currentIn = 0
+    this.save(key, row)
+    const names = row.isWide ? undefined : placement.keepersOf(key, false)
+    return { isCurrent, keepers: names, ...writeRow(key, row, host.clock.now()) }
   }
 
-  /** A copy is urgent if a client has reached its limit, or was blocked or reset. */
-  #spread(key: string, row: CountRow, isUrgent: boolean): void {
-    const { copies, rebalancer } = this.handOver
-    const { roster, selfName } = this.#host
-    if (this.ownerOf(key) !== selfName) return rebalancer.replicate(key)
-    // The holder of the copy must notice a quick restart of this process, to send the copy back.
-    if (roster.hasOthers) roster.announceBootId()
-    row.currentIn = this.#epoch
-    rebalancer.markPlaced(key)
-    copies.send(key, isUrgent)
+  /** Takes what `write` has made. */
+  receive(written: unknown, from: string): void {
+    const { arrivals, host, keepers, transfers } = this.#parts
+    const { placement } = keepers
+    const [key, other] = readRow(written, host.clock.now())
+    const { isCurrent, keepers: served } = fieldsOf(written)
+    const source = from === placement.ownerOf(key) ? keepers.get(from)?.process : undefined
+    const [row, merged] = this.#merge(key, other, source)
+    if (isCurrent === true) row.currentIn = arrivals.epoch
+    else if (source !== undefined && merged === 'equal') row.currentIn = 0
+    const names = placement.keepersOf(key, row.isWide)
+    const isServed = (name: string) => !served || listOf(served, REPLICAS).includes(name)
+    if (merged === 'ahead' && row.placed === placement) return
+    if (merged === 'equal' && names.includes(host.selfName) && names.every(isServed))
+      transfers.markPlaced(key, row, placement)
+    else transfers.move(key, row)
   }
 
-  #write(key: string, row: CountRow, to: string): object {
-    const { isLeaving, placement } = this.handOver
-    const isCopy = row.currentIn !== this.#epoch || to !== this.ownerOf(key)
-    const receivers = isLeaving ? placement.owners(key, REPLICAS) : undefined
-    if (!isCopy) row.currentIn = 0
-    updateShare(row, this.newId)
-    return { isCopy, receivers, ...writeRow(key, row, this.#host.clock.now()) }
+  /** Takes a row from the storage. */
+  restore(key: string, other: CountRow): void {
+    widen(other, this.#parts.host.clock.now())
+    const known = this.#parts.table.get(key)
+    const before = known?.tallies
+    if (
+      known &&
+      !areRelated(known, other) &&
+      other.state !== 'counting' &&
+      known.stamp > other.stamp
+    )
+      return
+    const [row] = this.#merge(key, other, undefined)
+    if (row === other) row.flush = true
+    if (row.tallies !== before) this.#parts.transfers.move(key, row)
   }
 
-  /** Returns the key if an owner may lack something of the row. */
-  #merge(written: unknown, from: string): string | undefined {
-    const { clock, roster, selfName } = this.#host
-    const { leavers, membership, placement, rebalancer } = this.handOver
-    const [key, other] = readRow(written, clock.now())
-    const { isCopy, receivers = [] } = fieldsOf(written)
-    const owner = this.ownerOf(key)
-    const source = from === owner ? membership.keeperOf(from)?.processId : undefined
-    const row = this.#table.get(key) ?? other
+  /** `source` is the process of the owner, if the row is its copy. */
+  #merge(key: string, other: CountRow, source: string | undefined): [CountRow, Merged] {
+    const { host, keepers, recalls, table } = this.#parts
+    const row = table.get(key) ?? other
     let merged: Merged = 'equal'
-    if (row === other) this.#table.put(key, row)
+    this.#seal(row)
+    if (row === other) table.put(key, row)
     // The copy of a window that has ended at its owner lasts a moment longer here, and must not add to the next one.
-    else if (source !== undefined && source === row.source) replaceRow(row, other)
+    else if (source && source === row.source && !areRelated(row, other)) replaceRow(row, other)
     else merged = mergeRow(row, other)
+    invariant(Number.isFinite(row.stamp) && !Number.isNaN(row.untilMs), 'a count has its times')
     if (merged !== 'ahead') row.source = merged === 'equal' ? source : undefined
-    if (isCopy !== true) row.currentIn = this.#epoch
-    else if (owner !== selfName) row.currentIn = 0
-    if (owner === selfName) {
-      this.#follow(key, row, false)
-      this.recalls.after(key, row)
-    }
-    roster.announceBootId()
-    const owners = placement.owners(key, REPLICAS)
-    if (!owners.includes(selfName) || merged === 'both') return key
-    if (merged === 'ahead') return row.placed === placement ? undefined : key
-    const holders = leavers.has(from) ? listOf(receivers, REPLICAS) : [from]
-    if (owners.some((name) => name !== selfName && !holders.includes(name))) return key
-    rebalancer.markPlaced(key)
-    return undefined
-  }
-
-  /** A node that joins learns of all members in one step. */
-  #ownersChanged(): void {
-    // Each read of the placement after a change ranks all members anew.
-    const { isLeaving } = this.handOver
-    if (isLeaving && !this.#hasStoredLowCounts && this.handOver.placement.size === 0) {
-      this.#hasStoredLowCounts = true
-      this.lasting.storeLowCounts()
-    }
-    if (this.#hasNewOwners || this.handOver.isStandby) return
-    this.#hasNewOwners = true
-    void Promise.resolve().then(() => {
-      this.#hasNewOwners = false
-      this.#onOwners()
-    })
-  }
-
-  #onBeat(): void {
-    const nowMs = this.#host.clock.now()
-    this.#noticeBlock(nowMs)
-    this.#awakeMs = nowMs
-    this.#beat.set(nowMs + BEAT_MS)
-    // The verdict takes a dial, so it must not begin with the hit that needs it.
-    this.#isCutOff()
-    this.#onOwners()
-  }
-
-  /** Other members pass over an owner that is silent for `STATUS_MS`. */
-  #noticeBlock(nowMs: Millis): void {
-    if (nowMs < this.#awakeMs + STATUS_MS) return
-    // On a member whose turns are all that long, a wait that began anew in each of them would never end.
-    const isSteady = this.#awakeMs < this.#wokeMs + BEAT_MS
-    this.#awakeMs = this.#wokeMs = nowMs
-    // The questions of a member that is behind would keep it so. The others send their hits anyway.
-    if (isSteady || this.#host.paths.graceMs > 0) return
-    this.#epoch++
-    this.handOver.collectAgain()
+    if (!isRefusing(row)) row.flush = undefined
+    this.save(key, row)
+    if (keepers.placement.ownerOf(key) === host.selfName) recalls.after(key, row)
+    if (host.roster.hasOthers) host.roster.announceBootId()
+    return [row, merged]
   }
 }
+
+const isRefusing = ({ hits, limit }: CountRow) => isSpent(hits, limit)

@@ -1,38 +1,44 @@
-// The owner's side of shares. A *holder* may pass a small part of each limit without the owner's answer (shares.ts).
-// The parts of all holders add up to half of a limit at most, so a count in its first half needs no care.
+// The owner's side of shares. A *share* is the part of each limit that a process may pass without the owner's answer
+// (shares.ts), and that process is its *holder*. All shares add up to half of a limit at most, so a count in its first half needs no care.
 //
 // Beyond that half, the owner *recalls* the key: each holder closes it for the rest of the window, and answers once
 // its hits have been counted. Invariant: the count and the shares of the holders that have not answered stay within
 // the limit. So exactly the limit passes, and only the last hits before it wait for a blocked holder.
-// A reset, and a refund of more than the count, wait too, since they must come after the hits that have passed.
+// A read, a reset, and a refund of more than the count wait too, since they must come after the hits that have passed.
 
 import type { Millis } from '../../../core/index.ts'
+import { waitAtMost } from '../../base/async/waiting.ts'
+import { NEVER } from '../../base/deadline.ts'
 import { ExpiringRows } from '../../base/expiring-rows.ts'
+import { invariant } from '../../base/invariant.ts'
 import type { CoordinationHost } from '../base/host.ts'
 import { FEW } from '../base/roster.ts'
-import { STATUS_MS } from '../base/times.ts'
+import type { Change } from './changes.ts'
 import { type CountRow, leftMsOf } from './count-row.ts'
-import type { Change, CountTable } from './count-table.ts'
+import { type CountTable, isNear } from './count-table.ts'
+import { type Courier, QUIET_MS } from './courier.ts'
 
-export const GRANT_REQUEST = 'hearsay:limit-share'
-export const RECALL_REQUEST = 'hearsay:limit-recall'
 export const RECALL_KEYS_MAX = 1000
 /** A smaller limit has no share of a whole hit. */
 export const SHARED_LIMIT_MIN = 2 * FEW
+export const SHARE_MAX = 1 / SHARED_LIMIT_MIN
 
-export const shareOf = (limit: number, part: number): number => Math.floor(limit * part)
-export const isNear = (hits: number, limit: number): boolean => hits > limit / 2
+export const hitsOfShare = (limit: number, share: number): number => Math.floor(limit * share)
 
-/** A holder that is blocked for this long has noticed it, and has dropped its shares by itself. */
-const RECALL_WITHIN_MS = 1.5 * STATUS_MS
+/** A holder that was passed over gets this much more time. After it, the holder has noticed its block, and dropped its shares. */
+const LAST_CALL_MS = QUIET_MS / 2
 /** A key is closed for twice this time beyond its window, so that a longer window can be announced in time. */
-const MARGIN_MS = STATUS_MS
+const MARGIN_MS = 1000
+/** Within this time, the holders of a former owner have learned of the new one, and their hits have arrived. */
+const INHERITED_MS = 5000
 /** A key whose recall is forgotten is recalled again. */
 const RECALLS_MAX = 50_000
 
 interface Holder {
   readonly name: string
-  readonly part: number
+  readonly share: number
+  /** NEVER, unless the holder has its share from another owner. */
+  readonly untilMs: Millis
   /** The message that still takes keys. */
   page?: Page | undefined
 }
@@ -52,44 +58,43 @@ interface Recall {
 export class Recalls {
   readonly #host: CoordinationHost
   readonly #table: CountTable
+  readonly #courier: Courier
   readonly #holderByName = new Map<string, Holder>()
   readonly #recalls = new ExpiringRows<Recall>(RECALLS_MAX)
 
-  constructor(host: CoordinationHost, table: CountTable) {
+  constructor(host: CoordinationHost, table: CountTable, courier: Courier) {
     this.#host = host
     this.#table = table
-    host.onRequest(GRANT_REQUEST, ({ from }) => this.#grant(from).then(String))
+    this.#courier = courier
   }
 
   /** Resolves when a change may be applied. Undefined if it need not wait. */
-  before(change: Change): Promise<unknown> | undefined {
-    const { key, how, hits, isCovered, isSigned, limit = 0, over } = change
+  before(change: Change, row: CountRow | undefined): Promise<unknown> | undefined {
+    const { key, how, hits, isCovered, isSigned, limit, over } = change
     if (isCovered || over || limit < SHARED_LIMIT_MIN || this.#holderByName.size === 0) return
-    const row = this.#table.get(key)
-    const count = row?.hits ?? 0
+    const count = row === undefined || row.endMs <= this.#host.clock.now() ? 0 : row.hits
     const mustFollow = how !== 'add' || (hits < 0 && !isSigned && count + hits < 0)
     if (!mustFollow && (hits <= 0 || count >= limit || !isNear(count + hits, limit))) return
     const { missing, ended } = this.#recallOf(key, limit, row)
     let reserved = 0
-    for (const { part } of missing) reserved += shareOf(limit, part)
+    for (const { share } of missing) reserved += hitsOfShare(limit, share)
     return reserved > 0 && (mustFollow || count + hits + reserved > limit) ? ended : undefined
   }
 
   /** Recalls a count that is near its limit, and announces a window that has become longer. */
   after(key: string, row: CountRow): void {
-    const limit = nearLimitOf(row)
-    if (limit === undefined || this.#holderByName.size === 0) return
-    const recall = this.#recallOf(key, limit, row)
-    if (recall.untilMs >= row.untilMs + MARGIN_MS) return
-    recall.untilMs = closedUntilMs(row)
-    for (const holder of this.#holders(limit)) void this.#send(holder, key, recall.untilMs)
+    if (!isClosed(row) || this.#holderByName.size === 0) return
+    const recall = this.#recallOf(key, row.limit, row)
+    if (recall.untilMs >= row.endMs + MARGIN_MS) return
+    recall.untilMs = closedUntilMs(row.endMs)
+    for (const holder of this.#holders(row.limit)) void this.#send(holder, key, recall.untilMs)
   }
 
   #recallOf(key: string, limit: number, row: CountRow | undefined): Recall {
     const now = this.#host.clock.now()
     const known = this.#recalls.get(key, now + MARGIN_MS)
     if (known !== undefined) return known
-    const untilMs = row && nearLimitOf(row) ? closedUntilMs(row) : closedUntilMs({ untilMs: now })
+    const untilMs = closedUntilMs(Math.max(now, row && isClosed(row) ? row.endMs : 0))
     const missing = new Set(this.#holders(limit))
     const answers = [...missing].map((holder) =>
       this.#send(holder, key, untilMs).then(() => missing.delete(holder)),
@@ -99,81 +104,85 @@ export class Recalls {
     return recall
   }
 
-  #holders(limit: number): readonly Holder[] {
-    this.#forgetGone()
-    return [...this.#holderByName.values()].filter(({ part }) => shareOf(limit, part) > 0)
+  // ---- holders ----------------------------------------------------------------------------
+
+  /** The holders whose share of this limit is a hit or more. */
+  #holders(limit = NEVER): readonly Holder[] {
+    const { clock, roster } = this.#host
+    for (const { name, untilMs } of this.#holderByName.values())
+      if (untilMs <= clock.now() || roster.isGone(name)) this.#holderByName.delete(name)
+    return [...this.#holderByName.values()].filter(({ share }) => hitsOfShare(limit, share) > 0)
   }
 
-  /** Tells a member that uses a share without being a holder. It may have missed its revocation in a partition. */
-  checkHolder(name: string): void {
-    if (this.#holderByName.has(name)) return
-    this.#host.tell(name, RECALL_REQUEST, JSON.stringify({ keys: [], isRevoked: true }))
+  /** A member that uses a share without holding one has missed a recall. */
+  holds(name: string): boolean {
+    return this.#holderByName.has(name)
   }
 
-  #revoke(holder: Holder): void {
-    if (this.#holderByName.get(holder.name) !== holder) return
-    this.#holderByName.delete(holder.name)
-    this.checkHolder(holder.name)
+  /** The members to which this owner has granted a share. */
+  grantees(): readonly string[] {
+    return this.#holders().flatMap(({ name, untilMs }) => (untilMs === NEVER ? name : []))
   }
 
-  #lives(name: string): boolean {
-    return this.#host.roster.names.has(name) || this.#host.roster.leaves.has(name)
+  /** The grantees of another owner may have passed hits of the counts that it hands over. */
+  inherit(names: readonly string[]): void {
+    const untilMs = this.#host.clock.now() + INHERITED_MS
+    for (const name of names)
+      if (!this.#host.roster.isSelf(name) && this.#holderByName.get(name)?.untilMs !== NEVER)
+        this.#holderByName.set(name, { name, share: this.#nextShare(), untilMs })
   }
 
-  #forgetGone(): void {
-    for (const holder of this.#holderByName.values())
-      if (!this.#lives(holder.name)) this.#revoke(holder)
+  #nextShare(): number {
+    const { leaves, names } = this.#host.roster
+    return 1 / 2 ** Math.ceil(Math.log2(2 * Math.max(FEW, names.size + leaves.size)))
   }
 
-  /** Resolves with the part of each limit that a member may pass, once it has closed the keys that are near theirs. */
-  async #grant(name: string): Promise<number> {
-    const { roster } = this.#host
+  /** Resolves with the share of a member, once it has closed the keys that are near their limits; 0 if it gets none. */
+  async grant(name: string): Promise<number> {
     const holders = this.#holderByName
-    this.#forgetGone()
-    holders.delete(name)
-    if (!this.#lives(name)) return 0
-    const members = Math.max(FEW, roster.names.size + roster.leaves.size)
-    const holder: Holder = { name, part: 1 / 2 ** Math.ceil(Math.log2(2 * members)) }
-    if ([...holders.values()].reduce((sum, { part }) => sum + part, holder.part) > 1 / 2) return 0
+    const holder: Holder = { name, share: this.#nextShare(), untilMs: NEVER }
+    const others = this.#holders().filter((one) => one.name !== name && one.untilMs === NEVER)
+    if (others.reduce((sum, { share }) => sum + share, holder.share) > 1 / 2) return 0
+    invariant(holder.share <= SHARE_MAX, 'a share is a 32nd of a limit at most')
     holders.set(name, holder)
     let keys = 0
     let answered: Promise<void> | undefined
     for (const key of this.#table.keys()) {
       const row = this.#table.get(key)
-      if (row === undefined || shareOf(nearLimitOf(row) ?? 0, holder.part) === 0) continue
-      answered = this.#send(holder, key, closedUntilMs(row))
+      if (row === undefined || !isClosed(row)) continue
+      answered = this.#send(holder, key, closedUntilMs(row.endMs))
       if (++keys % RECALL_KEYS_MAX === 0) await answered
       if (holders.get(name) !== holder) return 0
     }
     await answered
-    return holders.get(name) === holder ? holder.part : 0
+    return holders.get(name) === holder ? holder.share : 0
   }
 
   /** The keys of one step share a message. */
   #send(holder: Holder, key: string, untilMs: Millis): Promise<void> {
     const keys = holder.page?.keys ?? []
     const page = holder.page ?? { keys, answered: this.#ask(holder, keys) }
-    keys.push([key, leftMsOf({ untilMs }, this.#host.clock.now())])
+    keys.push([key, leftMsOf(untilMs, this.#host.clock.now())])
     holder.page = keys.length < RECALL_KEYS_MAX ? page : undefined
     return page.answered
   }
 
   /** A holder that does not answer loses its shares, and must ask for them again. */
   async #ask(holder: Holder, keys: Page['keys']): Promise<void> {
-    const { request } = this.#host
     await Promise.resolve()
     if (holder.page?.keys === keys) holder.page = undefined
-    try {
-      await request(holder.name, RECALL_REQUEST, { keys }, { timeoutMs: RECALL_WITHIN_MS })
-    } catch {
-      this.#revoke(holder)
-    }
+    const ask = () => this.#courier.ask(holder.name, 'recall', { keys }, ({ isOpen }) => !!isOpen)
+    const askLast = () => waitAtMost(this.#host.clock, { timeoutMs: LAST_CALL_MS }, ask())
+    let isOpen: unknown = true
+    while (isOpen === true) isOpen = (await ask()) ?? (await askLast())
+    if (isOpen !== false && this.#holderByName.get(holder.name) === holder)
+      this.#holderByName.delete(holder.name)
   }
 }
 
-/** The limit of a count that no holder may pass hits of. */
-function nearLimitOf({ hits, limit = 0 }: CountRow): number | undefined {
-  return limit >= SHARED_LIMIT_MIN && isNear(hits, limit) ? limit : undefined
+/** Whether no holder may pass hits of this count. */
+function isClosed({ hits, limit }: CountRow): boolean {
+  return limit >= SHARED_LIMIT_MIN && isNear(hits, limit)
 }
 
-const closedUntilMs = ({ untilMs }: Pick<CountRow, 'untilMs'>) => untilMs + 2 * MARGIN_MS
+const closedUntilMs = (endMs: Millis) => endMs + 2 * MARGIN_MS

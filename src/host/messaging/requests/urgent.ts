@@ -6,5 +6,5 @@ import { OWN_PREFIX } from '../../base/reserved-names.ts'
 const ORDERED = /^hearsay:(subscribe|topic|(event-|message-)?payload|prefetch|holds$|keep$)/
 
 export function isUrgent(name: string): boolean {
-  return name.startsWith(OWN_PREFIX) ? !ORDERED.test(name) : name === 'hearsay limits'
+  return name.startsWith(OWN_PREFIX) && !ORDERED.test(name)
 }

@@ -53,7 +53,8 @@ export class StoredRows {
   readonly #changeByKey = new Map<string, Change>()
   /** Rows that must be stored again, although they have not changed. */
   readonly #repeatByKey = new Map<string, Change>()
-  #isRestoring = false
+  /** Whether the rows that are being merged come from a file, and not from another member. */
+  isRestoring = false
 
   constructor(clock: Clock) {
     this.#clock = clock
@@ -75,7 +76,7 @@ export class StoredRows {
   add<Row extends StoredRow>(table: RowTable<Row>): (row: Row) => void {
     this.#tableByName.set(table.name, table)
     return (row) => {
-      if (this.onChange === undefined || this.#isRestoring) return
+      if (this.onChange === undefined || this.isRestoring) return
       const key = keyOf(table, row)
       this.#repeatByKey.delete(key)
       const { size } = this.#changeByKey.set(key, [table, row])
@@ -165,13 +166,13 @@ export class StoredRows {
   restore(records: readonly RowRecord[]): void {
     if (records.length === 0) return
     const [nowMs, offsetMs] = [this.#clock.now(), this.#clock.wallOffset()]
-    this.#isRestoring = true
+    this.isRestoring = true
     try {
       for (const { table, atMs, text } of records)
         this.#tableByName.get(table)?.merge(JSON.parse(text), Math.min(nowMs, atMs - offsetMs))
       for (const table of this.#tableByName.values()) table.restored?.()
     } finally {
-      this.#isRestoring = false
+      this.isRestoring = false
     }
   }
 

@@ -3,7 +3,6 @@
 
 import { trace } from '@opentelemetry/api'
 import { addExchange } from './exchange.mjs'
-import { measureStalls } from './limit-stalls.mjs'
 import { startTracing } from './tracing.mjs'
 
 const pricesOn = (node) => node.topic('prices', { receipts: false })
@@ -14,7 +13,6 @@ export async function start({ name, members, clients, limit, createNode, load, r
   const orders = node.state.map('orders')
   const keys = () => orders.entries().map(({ key }) => key)
   const fromFolder = keys()
-  const stalls = measureStalls(node, limit)
   const store = (await load('adapters/limits')).expressStore(node, 'api')
   store.init({ windowMs: 3_600_000, limit })
   node.on('member-failed', ({ member }) => journal.failed.push(member.name))
@@ -27,9 +25,8 @@ export async function start({ name, members, clients, limit, createNode, load, r
 
   async function hit(turn) {
     const client = clients[turn % clients.length]
-    const fromMs = Date.now()
     const { totalHits } = await store.increment(client)
-    journal.hits.push({ client, totalHits, fromMs, toMs: Date.now() })
+    journal.hits.push({ client, totalHits })
   }
 
   async function write(turn) {
@@ -53,12 +50,10 @@ export async function start({ name, members, clients, limit, createNode, load, r
       repeat(() => order(node), 300)
     },
     isAtWork: () => journal.hits.length >= clients.length && journal.confirmed.length > 0,
-    counts: () => Promise.all(clients.map(async (one) => (await store.get(one)).totalHits)),
     fromFolder: () => fromFolder,
     heard: () => heardByEach,
     published: () => journal.published,
     keys,
-    stalls,
   }
   return { nodes, journal, calls }
 }

@@ -1,0 +1,210 @@
+// Takes each change of a count to the owner of its key, and answers the changes of other members.
+//
+// The changes of one iteration of the event loop travel to each owner in one batch. Invariant: an owner applies a change when
+// it arrives, or not at all. So a caller that has gone on to the next owner finds its hit counted once.
+// A change that was not applied is sent again. Its owner holds such a batch for a moment, until the reason has ended.
+
+import { HearsayError, type Millis } from '../../../core/index.ts'
+import { type Settle, waitAtMost } from '../../base/async/waiting.ts'
+import { listOf, textOf } from '../../base/fields.ts'
+import { invariant } from '../../base/invariant.ts'
+import type { CoordinationHost } from '../base/host.ts'
+import {
+  BATCH_CHANGES_MAX,
+  type Change,
+  type Count,
+  type Outcome,
+  readChange,
+  readOutcome,
+  writeChange,
+  writeOutcome,
+} from './changes.ts'
+import { type Body, type Courier, HOLD_MS, LATE_WITHIN_MS, QUIET_MS } from './courier.ts'
+import type { Keepers } from './keepers.ts'
+import type { KeptCounts } from './kept-counts.ts'
+
+const GIVE_UP_MS = 15_000
+const PASSED_OVER_MAX = 64
+const STILL_MOVING =
+  'rate limit: the count has not reached its new owner; look for a member that blocks or lacks CPU time'
+
+export interface Call {
+  readonly change: Change
+  /** Undefined once the hit has passed. Only a covered hit has an estimate, with which it passes if its owner is late. */
+  caller: (Settle<Count> & { readonly estimate?: Count }) | undefined
+  readonly onEnd: ((isCounted: boolean) => void) | undefined
+  /** When the change was first put off. */
+  sinceMs: Millis | undefined
+}
+
+export interface RouterParts {
+  readonly host: CoordinationHost
+  readonly keepers: Keepers
+  readonly courier: Courier
+  readonly kept: KeptCounts
+  readonly quietMs: (name: string) => Millis
+  /** Why this node cannot know the count; undefined if it can. Hits that have passed must be counted in any case. */
+  readonly refusalOf: (
+    change: Change,
+    owner: string | undefined,
+    hasPassed: boolean,
+  ) => Error | undefined
+  /** Called before a change is applied here, with the time. */
+  readonly onApply: (now: Millis) => void
+  readonly onCount: (change: Change, count: Count, now: Millis) => void
+  readonly onAnswer: (from: string, answer: Body) => void
+  /** Another member takes this node for the owner of a key that it gives to this member. Resolves when the placement changes. */
+  readonly onDispute: (owner: string) => Promise<unknown>
+}
+
+export class Router {
+  readonly #parts: RouterParts
+  /** Repeated changes have their own batches, so that holding those delays no other hit. */
+  readonly #batches = { first: new Map<string, Call[]>(), repeated: new Map<string, Call[]>() }
+  #isSendPlanned = false
+
+  constructor(parts: RouterParts) {
+    this.#parts = parts
+  }
+
+  // ---- asking -----------------------------------------------------------------------------
+
+  /** The count at once, if this node is the owner and nothing is to wait for. */
+  apply(change: Change, owner: string | undefined, now: Millis): Count | Promise<Count> {
+    const { host, kept } = this.#parts
+    const isHere = (owner ?? host.selfName) === host.selfName
+    if (isHere && kept.waitOf(change, now) === undefined) return kept.apply(change, now)
+    return new Promise((resolve, reject) =>
+      this.send({ change, caller: { resolve, reject }, onEnd: undefined, sinceMs: undefined }),
+    )
+  }
+
+  send(call: Call): void {
+    const { host, keepers, kept, onApply, refusalOf } = this.#parts
+    const [{ change }, now] = [call, host.clock.now()]
+    onApply(now)
+    const owner = keepers.placement.ownerOf(change.key)
+    const refusal = refusalOf(change, owner, call.caller === undefined)
+    if (refusal !== undefined) return fail(call, refusal)
+    if (now > (call.sinceMs ?? now) + GIVE_UP_MS)
+      return fail(call, new HearsayError('HEARSAY_TIMEOUT', STILL_MOVING))
+    if (owner !== undefined && owner !== host.selfName) return this.#add(owner, call)
+    const wait = kept.waitOf(change, now)
+    if (wait === undefined) return succeed(call, kept.apply(change, now))
+    call.sinceMs ??= now
+    void waitAtMost(host.clock, { timeoutMs: HOLD_MS }, wait).then(() => this.send(call))
+  }
+
+  #add(owner: string, call: Call): void {
+    const batches = this.#batches[call.sinceMs === undefined ? 'first' : 'repeated']
+    const calls = batches.get(owner)
+    if (calls === undefined) batches.set(owner, [call])
+    else calls.push(call)
+    if (this.#isSendPlanned) return
+    this.#isSendPlanned = true
+    this.#parts.host.clock.soon(() => this.flush())
+  }
+
+  flush(): void {
+    this.#isSendPlanned = false
+    for (const batches of [this.#batches.repeated, this.#batches.first]) {
+      const all = [...batches]
+      batches.clear()
+      for (const [owner, calls] of all)
+        for (let at = 0; at < calls.length; at += BATCH_CHANGES_MAX)
+          this.#sendBatch(owner, calls.slice(at, at + BATCH_CHANGES_MAX))
+    }
+  }
+
+  #sendBatch(owner: string, calls: readonly Call[]): void {
+    const { courier, host, keepers, onAnswer, onCount } = this.#parts
+    const body = {
+      changes: calls.map(({ change }) => writeChange(change)),
+      isRepeat: calls[0]?.sinceMs !== undefined || undefined,
+      passedOver:
+        keepers.passedOver.size > 0 ? [...keepers.passedOver].slice(-PASSED_OVER_MAX) : undefined,
+    }
+    const mayPass = calls.some(({ caller }) => caller?.estimate !== undefined)
+    const stop = mayPass ? host.paths.whenLate(owner, () => calls.forEach(pass)) : undefined
+    const end = (outcomes: readonly Outcome[]) => {
+      const now = host.clock.now()
+      stop?.()
+      for (const [at, call] of calls.entries()) {
+        const count = outcomes[at]
+        if (count === undefined) call.sinceMs ??= now
+        else onCount(call.change, count, now)
+        if (count === undefined) this.send(call)
+        else succeed(call, count)
+      }
+    }
+    const read = (answer: Body, isLate: boolean) => {
+      const outcomes = listOf(answer.counts, calls.length).map(readOutcome)
+      onAnswer(owner, answer)
+      if (isLate) this.#refund(calls, outcomes)
+      else end(outcomes)
+    }
+    courier.send(owner, 'changes', body, read, () => end([]))
+  }
+
+  /** An owner that has answered too late has counted hits that the next one counts too. Their window must outlast the refund. */
+  #refund(calls: readonly Call[], outcomes: readonly Outcome[]): void {
+    for (const [at, { change }] of calls.entries()) {
+      const [{ key, how, hits, windowMs, limit }, count] = [change, outcomes[at]]
+      if (count === undefined || how !== 'add' || hits <= 0 || count.hits < hits) continue
+      if (count.leftMs !== -1 && count.leftMs <= 2 * LATE_WITHIN_MS) continue
+      const refund = { key, how, hits: -hits, windowMs, limit, isCovered: true }
+      this.send({ change: refund, caller: undefined, onEnd: undefined, sinceMs: undefined })
+    }
+  }
+
+  // ---- answering --------------------------------------------------------------------------
+
+  /** `others` has the statuses of the owners that the sender has not chosen. */
+  answer(body: Body, news: object): object | Promise<object> {
+    const { host, keepers, kept, onApply, onDispute, quietMs } = this.#parts
+    const changes = listOf(body.changes, BATCH_CHANGES_MAX).map(readChange)
+    const now = host.clock.now()
+    onApply(now)
+    // The sender has tried a detour too. But its word is old if the member has spoken since.
+    for (const name of listOf(body.passedOver ?? [], PASSED_OVER_MAX).map((one) => textOf(one)))
+      if (keepers.placement.lifeByName.has(name) && quietMs(name) >= 0.75 * QUIET_MS)
+        keepers.passOver(name)
+    const [waits, disputed] = [new Set<Promise<unknown>>(), new Set<string>()]
+    const counts = changes.map((change) => {
+      const owner = keepers.placement.ownerOf(change.key)
+      const wait = owner === host.selfName ? kept.waitOf(change, now) : undefined
+      if (wait !== undefined) waits.add(wait)
+      else if (owner === host.selfName) return writeOutcome(kept.apply(change, now))
+      else if (owner !== undefined) disputed.add(owner)
+      return writeOutcome(undefined)
+    })
+    if (waits.size + disputed.size === 0) return { counts, ...news }
+    for (const owner of disputed) waits.add(onDispute(owner))
+    const answer = () => ({
+      counts,
+      others: [...disputed].map((name) => keepers.statusOf(name)),
+      ...news,
+    })
+    const isHeld = (body.isRepeat === true || disputed.size === 0) && !counts.some(Boolean)
+    if (!isHeld) return answer()
+    return waitAtMost(host.clock, { timeoutMs: HOLD_MS }, Promise.race(waits)).then(answer)
+  }
+}
+
+function pass(call: Call): void {
+  const { caller, change } = call
+  if (caller?.estimate === undefined) return
+  invariant(change.isCovered === true, 'only a covered hit passes without its owner')
+  call.caller = undefined
+  caller.resolve(caller.estimate)
+}
+
+function succeed({ caller, onEnd }: Call, count: Count): void {
+  onEnd?.(true)
+  caller?.resolve(count)
+}
+
+function fail({ caller, onEnd }: Call, error: Error): void {
+  onEnd?.(false)
+  caller?.reject(error)
+}
