@@ -4,6 +4,7 @@
 // accepts connections. So this file dials silent members, and a member is unreachable only if that fails.
 
 import type { Alarm } from '../../base/clock.ts'
+import { REASON_TEXT } from '../../network/links/errors.ts'
 import type { CoordinationHost } from '../base/host.ts'
 import { FEW } from '../base/roster.ts'
 import type { Attendance } from './attendance.ts'
@@ -90,7 +91,8 @@ export class Contact {
   /** A suspect that refuses the dial has exited, which the member table shows soon. */
   #isUnreachable(name: string): boolean {
     const { paths, roster } = this.#parts.host
-    return roster.lives(name) ? paths.isDoubted(name) : !this.#paused.has(name)
+    if (!roster.lives(name)) return !this.#paused.has(name)
+    return paths.isDoubted(name) && paths.faultOf(name)?.reason !== REASON_TEXT.refused
   }
 
   /** Failed members count until others have replaced them. Those that have exited do not count. */
@@ -99,7 +101,9 @@ export class Contact {
     const { names, size } = host.roster
     const failed = Math.max(0, Math.min(attendance.silentCount, size - names.size))
     if (failed === 0 && !host.paths.hasFaults) return false
-    const doubted = host.paths.doubted().filter((name) => names.has(name)).length
+    const doubted = host.paths
+      .doubted()
+      .filter((name) => names.has(name) && this.#isUnreachable(name)).length
     const paused = [...this.#paused].filter((name) => !names.has(name)).length
     return 2 * (failed + doubted - paused) > names.size + failed
   }
