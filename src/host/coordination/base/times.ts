@@ -2,14 +2,10 @@
 
 /** A member that does not answer in this time counts as silent. */
 export const ASK_MS = 2000
-/** A member that sends no status in this time owns no keys until it answers again. */
-export const STATUS_MS = 1000
 /** The time in which gossip usually reaches all members. */
 export const GOSSIP_MS = 1000
 /** Members that start together know each other this long after they have met the first one. */
 export const SETTLE_MS = 2000
-/** The first pause between two questions about a member's progress. */
-export const PROGRESS_MS = 20
 /** The pause between two votes doubles between these times. No other question waits longer for its repeat. */
 export const PAUSE_MS_MIN = 4
 export const PAUSE_MS_MAX = 1000
