@@ -8,12 +8,16 @@ const options = { logger: false } as const
 const ignore = () => {}
 const KEYS = Array.from({ length: 12 }, (_, at) => `key ${at}`)
 
-/** Bids for each key with a long lease, and withdraws before any answer. */
+/** Bids for each key with a long lease, and withdraws when a seat has got bids, before its answer arrives. */
 async function withdrawBids(cluster: SimCluster, name: string, beforeWithdrawal: () => void) {
   const abort = new AbortController()
   const { acquire } = cluster.node(name)
+  const seats = cluster.nodes.filter((node) => node.name !== name)
+  const received = () => seats.map((node) => node.metrics().link_messages_received_total).join()
+  const before = received()
   for (const key of KEYS) acquire(key, { ttlMs: 120_000, signal: abort.signal }).catch(ignore)
-  await cluster.run(15)
+  while (received() === before) await cluster.run(1)
+  expect(cluster.node(name).metrics().locks_held).toBe(0)
   beforeWithdrawal()
   return () => abort.abort()
 }
