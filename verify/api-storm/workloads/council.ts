@@ -2,7 +2,7 @@
 // and when two holders are possible. With default options a fault alone never excuses a second holder.
 
 import type { ClaimOptions } from 'hearsay'
-import { isRefusing } from '../outages.ts'
+import { isRefusing, type Outage } from '../outages.ts'
 import { NEVER, type Run, votes, type World } from '../world.ts'
 import { isConnected, RECORD_MS, REFILL_MS, stopsIn, wasEmpty } from './conditions.ts'
 import { hasEvidence, KILL_KNOWN_MS, silenceKnownMs } from './detection.ts'
@@ -120,10 +120,13 @@ export function mustBeOutgrown(world: World, quorum: Quorum, { fromMs }: Hold): 
   return !maySplit(world, quorum, fromMs, toMs)
 }
 
-/** Whether two councils may have granted keys. That needs a split which the members have shown, and a further cause. */
+/** Whether two councils may have granted keys. That needs a split which the members have shown and a further cause, or a newcomer in a partition. */
 export function maySplit(world: World, quorum: Quorum, fromMs: number, toMs: number): boolean {
   const { plan, splits } = world
   const sinceMs = fromMs - ROUND_MS - MERGE_MS - world.slackMs
+  const isApart = (outage: Outage) =>
+    hasNewcomer(world, outage, toMs) && !isCountSafe(world, quorum, outage.fromMs, toMs)
+  if (plan.splitBrain === 'allow' && world.outagesIn(sinceMs, toMs).some(isApart)) return true
   return splits.allWithin(sinceMs, toMs).some((split) => {
     if (plan.splitBrain === 'allow') return !isCountSafe(world, quorum, split.fromMs, toMs)
     // A restarted majority of fixed seeds looks like a cold start.
@@ -131,6 +134,13 @@ export function maySplit(world: World, quorum: Quorum, fromMs: number, toMs: num
     // A firewall that rejects a living member looks like its end.
     return world.outagesIn(split.fromMs, split.toMs).some(isRefusing)
   })
+}
+
+/** A voter that starts in a partition does not learn of members that are suspected by then, and so declares none failed. */
+function hasNewcomer({ runs }: World, { fromMs, kind, toMs }: Outage, untilMs: number): boolean {
+  const isNew = (run: Run) =>
+    votes(run) && run.startMs >= fromMs && run.startMs <= Math.min(toMs, untilMs)
+  return (kind === 'partition' || kind === 'halves') && runs.some(isNew)
 }
 
 /** Whether two sides of a split cannot both have so many members. */
