@@ -265,6 +265,29 @@ describe('the next holder', () => {
     expect(await cluster.complete(reading, { withinMs })).toBe(1)
   })
 
+  test('does not wait long for old writes that a member has lost in its restart', async () => {
+    const { cluster, n1, n3 } = await started(3)
+    const keys = upTo(5).map((at) => `tea ${at}`)
+    await cluster.complete(Promise.all(keys.map((key) => n1.lock(key, () => {}))))
+    cluster.block('udp', ['n1'])
+    prices(n1)
+      .set('tea', '1', { acks: 1 })
+      .catch(() => {})
+    await cluster.complete(Promise.all(keys.map((key) => n1.lock(key, () => {}))))
+    await cluster.run(2)
+    cluster.kill('n1')
+    cluster.heal()
+    await cluster.add('n1')
+    await cluster.run(10_000)
+    for (const key of keys)
+      expect(
+        await cluster.complete(
+          n3.lock(key, () => priceAt(n3)),
+          { withinMs: 500 },
+        ),
+      ).toBe(0)
+  })
+
   test('catches up once for all locks of a killed holder', async () => {
     const { cluster, n1, n3, sleep } = await started(12)
     const keys = upTo(20).map((at) => `tea ${at}`)

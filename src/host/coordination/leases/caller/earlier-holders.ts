@@ -17,7 +17,10 @@ import { OldWrites, type OldWritesParts } from './old-writes.ts'
 
 /** The usual time for writes to arrive, and for healthy members to answer. */
 const PROMPT_MS = 250
-/** A catch-up costs every member. The writes of a living member are only late, unless it has lost them in a restart. */
+/**
+ * A catch-up costs every member, so the writes of a living member may be late for this time after their trace.
+ * If they are still missing then, an earlier process of that name has probably lost them.
+ */
 const LIVING_MS = 3000
 /** Silent members answer or fail within about this time. */
 const WAIT_MS = 5000
@@ -97,22 +100,31 @@ export class EarlierHolders {
    */
   #catchUp(sinceMs: Millis): Promise<boolean> {
     const { host, writes } = this.#parts
-    const living = () => new Set([...host.roster.names, ...host.roster.leaves])
-    const last = this.#last
-    // A member that it has not reached may be the only one with the writes.
-    if (last !== undefined && last.beganMs > sinceMs && living().isSubsetOf(last.members))
-      return last.isDone
+    const last = this.#lastAfter(sinceMs)
+    if (last !== undefined) return last.isDone
     const next: CatchUp = {
       beganMs: host.clock.now(),
-      members: living(),
+      members: this.#living(),
       isDone: writes.catchUp(giveUpMs(host.paths, WAIT_MS)).then((hasAll) => {
-        next.members = next.members.intersection(living())
+        next.members = next.members.intersection(this.#living())
         if (!hasAll && this.#last === next) this.#last = undefined
         return hasAll
       }),
     }
     this.#last = next
     return next.isDone
+  }
+
+  /** The last catch-up, if it covers traces of this time. A member that it has not reached may be the only one with their writes. */
+  #lastAfter(sinceMs: Millis): CatchUp | undefined {
+    const last = this.#last
+    const covers = last && last.beganMs > sinceMs && this.#living().isSubsetOf(last.members)
+    return covers ? last : undefined
+  }
+
+  #living(): ReadonlySet<string> {
+    const { leaves, names } = this.#parts.host.roster
+    return new Set([...names, ...leaves])
   }
 
   async #awaitMarks(marks: readonly WriteMark[], sinceMs: Millis): Promise<boolean> {
@@ -122,8 +134,11 @@ export class EarlierHolders {
     const arrivals = Promise.all(marks.map((mark) => writes.arrival(mark, mark.name, waitMs)))
     const ended = new AbortController()
     const catchUp = async () => {
-      const usualMs = marks.every((mark) => this.#lives(mark)) ? LIVING_MS : PROMPT_MS
-      await pause(host.clock, silenceMs(host.paths, usualMs), ended.signal)
+      const lateMs = marks.every((mark) => this.#lives(mark))
+        ? sinceMs + LIVING_MS - host.clock.now()
+        : 0
+      const pauseMs = silenceMs(host.paths, Math.max(PROMPT_MS, lateMs))
+      if (this.#lastAfter(sinceMs) === undefined) await pause(host.clock, pauseMs, ended.signal)
       return (!ended.signal.aborted && (await this.#catchUp(sinceMs))) || arrivals
     }
     const outcome = await Promise.race([arrivals, catchUp()]).finally(() => ended.abort(ENDED))
