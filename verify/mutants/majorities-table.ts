@@ -72,8 +72,8 @@ export const majorityRows: readonly TestedRow[] = [
     defect: 'catches up only with the members that it asked first',
     aim: 'scenarios/state/equal-halves',
     file: 'replication/catching-up.ts',
-    find: 'parts.now < unansweredMs + UNANSWERED_MS',
-    replace: 'parts.now < unansweredMs + 6e9',
+    find: 'asked.unansweredMs + unansweredMs(parts)',
+    replace: 'asked.unansweredMs + 6e9',
   },
   {
     name: 'sync-takes-earlier-answer',
