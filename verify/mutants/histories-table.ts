@@ -1,4 +1,4 @@
-// Defects of the history of scheduled jobs, each with the faults under which `npm run verify api-storm` finds it.
+// Defects of the history and the missed runs of scheduled jobs, each with the faults under which `npm run verify api-storm` finds it.
 
 import type { Mutant, Patch } from './mutant.ts'
 
@@ -61,10 +61,50 @@ const rows: readonly Row[] = [
   },
 ]
 
-export const historyMutants: readonly Mutant[] = rows.map(({ name, defect, faults, ...patch }) => ({
-  name,
-  defect,
-  aim: 'history',
-  situation: { workloads: ['histories'], faults },
-  patches: [patch],
-}))
+/** Each takes a worker away for several planned times. */
+const GAPS: Faults = [
+  ['pause', 30_000, 20_000],
+  ['kill-many', 80_000, 30_000],
+]
+
+const missedRows: readonly Row[] = [
+  {
+    name: 'missed-run-is-skipped',
+    defect: 'reports the latest missed run, and does not make it up',
+    faults: GAPS,
+    file: 'adapters/once/missed-runs.ts',
+    find: 'plannedMs !== undefined && refusal === undefined',
+    replace: 'plannedMs !== undefined && plannedMs < 0',
+  },
+  {
+    name: 'missed-runs-are-silent',
+    defect: 'logs no missed run before the latest',
+    faults: GAPS,
+    file: 'adapters/once/missed-runs.ts',
+    find: 'opens ? missed.slice(0, -1) : missed',
+    replace: 'opens ? [] : missed',
+  },
+  {
+    name: 'make-up-ignores-take-over',
+    defect: 'makes up a run although takeOver is false',
+    faults: GAPS,
+    file: 'adapters/once/missed-runs.ts',
+    find: "if (this.#parts.options.takeOver === false) return 'off'",
+    replace: '',
+  },
+]
+
+const mutantOf =
+  (workload: string, aim: string) =>
+  ({ name, defect, faults, ...patch }: Row): Mutant => ({
+    name,
+    defect,
+    aim,
+    situation: { workloads: [workload], faults },
+    patches: [patch],
+  })
+
+export const historyMutants: readonly Mutant[] = [
+  ...rows.map(mutantOf('histories', 'history')),
+  ...missedRows.map(mutantOf('missed-runs', 'delivery')),
+]

@@ -3,7 +3,7 @@
 //
 // Members can disagree if the schedule is unknown, or has no time zone. A run then records this *basis* of its time.
 // A *stray* run is one that another member has begun since the previous tick here, at a time without a tick here.
-// Invariant: a refused run records no basis, and so is never stray. Some members therefore keep the job running.
+// A refused run records no basis, and so is never stray. Some members therefore keep the job running.
 
 import { HearsayError } from '../../core/index.ts'
 import { configError } from '../../host/base/texts.ts'

@@ -7,7 +7,7 @@ import { type MakeWorkload, NEVER, ORIGIN_MS, type Run, serves, type World } fro
 import { mayLoseRow, RECORD_MS } from './conditions.ts'
 import { hasCouncil, maySplit } from './council.ts'
 
-const JOBS = 4
+const JOBS = 8
 /** The scheduler leaves out a tick that is later, as node-cron does. */
 const LATE_MS = 1000
 /** A process needs this long to make up a run: it reads the record, and passes one turn. */
@@ -26,8 +26,7 @@ interface Job {
   readonly everyMs: number
   readonly options: { readonly takeOver?: boolean; readonly makeUpWithinMs?: number }
   readonly hasOneWorker: boolean
-  /** When each process got the job. */
-  readonly sinceMsByRun: Map<Run, number>
+  readonly workers: Run[]
   readonly ticks: Start[]
   readonly starts: Start[]
 }
@@ -37,22 +36,25 @@ export const missedRuns: MakeWorkload = (world, random) => {
     { length: JOBS },
     (_, at): Job => ({
       name: `steady job ${at}`,
-      everyMs: pick(random, [8000, 20_000]),
+      everyMs: pick(random, [5000, 12_000]),
       options: pick(random, [{}, {}, { takeOver: false }, { makeUpWithinMs: SHORT_WINDOW_MS }]),
       hasOneWorker: at > 0,
-      sinceMsByRun: new Map(),
+      workers: [],
       ticks: [],
       starts: [],
     }),
   )
+  const offer = (run: Run) => {
+    for (const job of jobs) {
+      const { hasOneWorker, workers } = job
+      const hasWorker = workers.some(({ stopMs }) => stopMs === NEVER)
+      const takes = hasOneWorker ? !hasWorker && random.chance(0.3) : !workers.includes(run)
+      if (takes && serves(run)) void schedule(world, job, run)
+    }
+  }
   return {
-    start(run) {
-      for (const job of jobs) {
-        const hasWorker = [...job.sinceMsByRun.keys()].some(({ stopMs }) => stopMs === NEVER)
-        if (serves(run) && !(job.hasOneWorker && hasWorker)) void schedule(world, job, run)
-      }
-    },
-    act() {},
+    start: offer,
+    act: offer,
     check() {
       for (const job of jobs) {
         for (const start of job.starts) checkStart(world, job, start)
@@ -72,7 +74,7 @@ async function schedule(world: World, job: Job, run: Run): Promise<void> {
   const getNextMatch = (date: Date) => new Date(ORIGIN_MS + after(Number(date) - ORIGIN_MS))
   const task = { timezone: 'UTC', timeMatcher: { getNextMatch } }
   const ownMs = () => world.nowMs + run.clockOffsetMs
-  job.sinceMsByRun.set(run, world.nowMs)
+  job.workers.push(run)
   for (let plannedMs = after(ownMs()); ; plannedMs = after(Math.max(plannedMs, ownMs()))) {
     while (ownMs() < plannedMs) await world.sleep(run, Math.ceil(plannedMs - ownMs()))
     if (run.stopMs < NEVER) return

@@ -113,6 +113,7 @@ export class RunClaim implements Expiring {
     this.#tell({ ...this.#own, result: 'started', basis, startMs, forMs: 0 })
     this.#planRenewal()
     return (result, error) => {
+      invariant(this.#own?.result === 'started', 'a scheduled run ends once')
       const errorType = result === 'failed' ? typeOf(error) : undefined
       const forMs = Math.round(host.clock.now() - startMs)
       running.delete(this)

@@ -111,7 +111,7 @@ export function readRequests(text: string, now: Millis) {
     termId: textOf(termId),
     requests: read,
     cursors: fieldsOf(cursors),
-    jobs: readJobs(jobs),
+    jobs: jobs === undefined ? undefined : readJobs(jobs),
   }
 }
 
@@ -154,7 +154,7 @@ export function readReply(text: string, now: Millis): Reply {
     token: readCount(token),
     results: listOf(results, REQUESTS_MAX).map(readResult),
     news: readNews(news),
-    jobs: readJobs(jobs),
+    jobs: jobs === undefined ? undefined : readJobs(jobs),
   }
 }
 

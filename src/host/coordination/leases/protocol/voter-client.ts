@@ -109,7 +109,7 @@ export class VoterClient {
     let reply: Reply
     try {
       reply = readReply(text, this.#host.clock.now())
-      this.#voter.jobs.merge(reply.jobs ?? [])
+      if (reply.jobs !== undefined) this.#voter.jobs.merge(reply.jobs)
     } catch {
       return undefined
     }

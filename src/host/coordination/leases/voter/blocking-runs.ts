@@ -1,7 +1,7 @@
 // Asks about runs that keep other calls from a key. A voter misses the end of a run if it was paused or cut
 // off at that moment. The key would then stay taken there, and so for all, until the lease ends.
 //
-// Invariant: only news of the holder's end frees a key. A run is checked when news of it is overdue, so a run
+// A check frees no key by itself, since only news of the run's end does. A run is checked when news of it is overdue, so a run
 // that renews a lease of up to 30 s costs no message.
 
 import type { Millis } from '../../../../core/index.ts'

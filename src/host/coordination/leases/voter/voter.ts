@@ -3,6 +3,7 @@
 // claims.ts has the states of a key. Any member keeps the claims that it is sent. Its reply says whether they count as
 // votes, and in which term; only a seat's do (council/council.ts).
 
+import { invariant } from '../../../base/invariant.ts'
 import { warnEachMinute } from '../../../base/warning-limit.ts'
 import { isFenced } from '../../council/state.ts'
 import type { Tokens } from '../../council/tokens.ts'
@@ -66,7 +67,7 @@ export class Voter {
     this.#deputy = new Deputy({ clock, claimOf, giveTurn: this.lines.giveTurn })
     host.onRequest(VOTE_REQUEST, ({ from, text }) => {
       const { termId, requests, cursors, jobs } = readRequests(text, clock.now())
-      this.jobs.merge(jobs)
+      if (jobs !== undefined) this.jobs.merge(jobs)
       const reply = this.answer(requests, from, termId)
       if (requests.every((one) => 'free' in one || 'awaits' in one)) return undefined
       const news = parts.traces.newsFor(() => keysOfBids(requests), cursors)
@@ -184,6 +185,9 @@ export class Voter {
 
   #keep(claim: Claim, termId: string): Result {
     const { claims, host, unreported } = this.#parts
+    const isVote = termId !== '' && !hasBegun(claim)
+    const rival = isVote ? claims.rivalOfBid(claim, host.clock.now()) : undefined
+    invariant(rival === undefined, 'a seat votes only for a free key')
     unreported.follow(claim)
     if (!claims.keep(claim, host.clock.now(), termId)) return 'over'
     if (isFinished(claim)) this.jobs.finish(claim.key)
