@@ -9,7 +9,7 @@ const HALVES = {
   workloads: ['ties', 'quorums'],
   nodes: 2,
   stores: ['shared'],
-  faults: [['halves', 6000, 40_000]],
+  faults: [['halves', 6000, 62_000]],
 } as const
 
 const rows: readonly Row[] = [

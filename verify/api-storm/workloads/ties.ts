@@ -28,7 +28,7 @@ import { isOnlyFault, stopsIn } from './conditions.ts'
 
 const GOES_ON_MS = 5000
 const CROSSES_MS = 30_000
-/** By this time each side has declared the other one failed, and has read the store. */
+/** By this time each side has declared the other one failed, and its new writer has read the store twice. */
 const KNOWN_APART_MS = 25_000
 const WAIT_MS = 8000
 /** An answer of the other side counts for 10 s, and the probes of a storm are a second apart. */
@@ -36,7 +36,7 @@ const ANSWER_MS = 12_000
 const PROBE_EVERY_MS = 1000
 /** The members repeat a failed proof that they share the database within this time. */
 const PROVED_MS = 20_000
-const OPENING_MS = 40_000
+const OPENING_MS = 62_000
 
 type Faults = readonly (readonly [FaultKind, readonly number[]])[]
 
@@ -100,10 +100,11 @@ export function drawTiePlan(seed: number, workloads: readonly string[]): Plan {
 interface Apart {
   readonly run: Run
   readonly outage: Outage
-  /** Its first write, and when each other process had it. */
+  readonly lock: Call<unknown>
+  readonly broadcast: Call<unknown>
   readonly write: Call<unknown>
+  /** When each process had that write. */
   readonly readMsByRun: Map<Run, number>
-  later?: { readonly lock: Call<unknown>; readonly broadcast: Call<unknown> }
 }
 
 export const ties: MakeWorkload = (world) => {
@@ -128,15 +129,12 @@ export const ties: MakeWorkload = (world) => {
     }
   }
 
-  function beginApart(run: Run, outage: Outage): void {
-    const write = world.call(run, 'write in a tie', (id) => flags(run).set(`${id}`, true))
-    const apart: Apart = { run, outage, write, readMsByRun: new Map() }
-    aparts.push(apart)
-    world.cluster.after(KNOWN_APART_MS, () => {
-      if (!world.active.includes(run)) return
+  function callApart(outage: Outage): void {
+    for (const run of world.readers.filter(votes)) {
+      const write = world.call(run, 'write in a tie', (id) => flags(run).set(`${id}`, true))
       const broadcast = world.call(run, 'broadcast in a tie', () => run.node.broadcast('tie'))
-      apart.later = { lock: lock(run), broadcast }
-    })
+      aparts.push({ run, outage, write, broadcast, lock: lock(run), readMsByRun: new Map() })
+    }
   }
 
   return {
@@ -147,7 +145,8 @@ export const ties: MakeWorkload = (world) => {
       if ((kind !== 'halves' && kind !== 'crash') || forMs < WAIT_MS) return
       firstLocks.push({ fault, locks: world.readers.filter(votes).map(lock) })
       if (kind !== 'halves' || forMs < OPENING_MS) return
-      for (const run of world.readers.filter(votes)) beginApart(run, world.outages.at(-1) as Outage)
+      const outage = world.outages.at(-1) as Outage
+      world.cluster.after(KNOWN_APART_MS, () => callApart(outage))
     },
     check() {
       for (const { fault, locks } of firstLocks) checkGoingOn(world, fault, locks)
@@ -211,9 +210,8 @@ function checkCrossing(world: World, { outage, readMsByRun, run, write }: Apart)
 }
 
 /** A member is unready exactly if it gets no lock. If it is alone too, its broadcast rejects. */
-function checkSaysSo(world: World, { later, outage, run }: Apart, cutOffMs: readonly number[]) {
-  if (later === undefined) return
-  const { broadcast, lock } = later
+function checkSaysSo(world: World, apart: Apart, cutOffMs: readonly number[]): void {
+  const { broadcast, lock, outage, run } = apart
   const isCutOff = lock.error !== undefined
   const isUnready = cutOffMs.some((ms) => ms >= lock.atMs && ms <= lock.atMs + WAIT_MS)
   const text = `${isCutOff ? 'fails at a ready' : 'succeeds at an unready'} member`
