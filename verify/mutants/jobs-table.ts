@@ -115,7 +115,7 @@ const rows: readonly Mutant[] = [
     defect: 'leaves without handing counts over',
     aim: 'delivery',
     patches: [
-      { file: 'host/coordination/coordination.ts', find: 'this.tables.leave()', replace: '' },
+      { file: 'host/coordination/coordination.ts', find: 'this.counts.leave()', replace: '' },
     ],
   },
   {

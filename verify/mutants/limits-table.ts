@@ -89,7 +89,7 @@ export const limitMutants: readonly Mutant[] = [
     situation: { workloads: ['quotas'], faults: [['kill-all', 14_000, 0]] },
     defect: 'keeps the stored refusal of a client that was reset',
     aim: 'restart',
-    patches: [{ file: STORED, find: 'if (row.stamp === 0 ||', replace: 'if (row.hits === 0 ||' }],
+    patches: [{ file: STORED, find: 'row.stamp === row.savedStamp', replace: 'row.hits === 0' }],
   },
   {
     name: 'cut-off-side-passes-all',

@@ -74,6 +74,18 @@ describe.each([3, 18])('among %i members', (nodes) => {
   })
 })
 
+test('refused clients stay refused when all members create their limiters at once', async () => {
+  await using cluster = await withLimiters(3)
+  for (let round = 0; round < 5; round++) await hitAll(cluster, 'n1')
+  for (const name of cluster.names) {
+    cluster.start(`new-${name}`)
+    await cluster.run(10_000)
+    await cluster.complete(cluster.node(name).leave())
+  }
+  for (const name of cluster.names) storeOn(cluster, name)
+  expect(await hitAll(cluster, 'new-n1')).toEqual([6])
+})
+
 test('a member without a limiter counts no hit beside one that has a limiter', async () => {
   await using cluster = await withLimiters(3, 1)
   for (const name of ['n2', 'n3']) cluster.freeze(name, 800)

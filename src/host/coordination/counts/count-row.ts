@@ -37,6 +37,8 @@ export interface CountRow {
   currentIn: number
   /** The placement whose members have this row. */
   placed: Placement | undefined
+  /** The stamp with which the row was last offered to the storage. */
+  savedStamp: number
   /** The flush that stores the spent limit; true when it has ended. */
   flush: Promise<unknown> | true | undefined
 }
@@ -65,6 +67,7 @@ export function emptyRow(): CountRow {
     source: undefined,
     currentIn: 0,
     placed: undefined,
+    savedStamp: 0,
     flush: undefined,
   }
 }

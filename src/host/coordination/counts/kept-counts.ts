@@ -113,14 +113,14 @@ export class KeptCounts {
 
   // ---- rows of other members --------------------------------------------------------------
 
-  /** A current row that goes to its owner is current there from now on. `keepers` names all that receive or have the row. */
+  /** A current row that goes to its owner is current there from now on. `keepers` names the first two that receive or have the row. */
   write(key: string, row: CountRow, to: string): object {
     const { host, keepers } = this.#parts
     const { placement } = keepers
     const isCurrent = (this.isCurrent(row) && to === placement.ownerOf(key)) || undefined
     if (isCurrent) row.currentIn = 0
     this.save(key, row)
-    const names = row.isWide ? undefined : placement.keepersOf(key, false)
+    const names = placement.keepersOf(key, false)
     return { isCurrent, keepers: names, ...writeRow(key, row, host.clock.now()) }
   }
 
@@ -134,12 +134,14 @@ export class KeptCounts {
     const [row, merged] = this.#merge(key, other, source)
     if (isCurrent === true) row.currentIn = arrivals.epoch
     else if (source !== undefined && merged === 'equal') row.currentIn = 0
-    const names = placement.keepersOf(key, row.isWide)
-    const isServed = (name: string) => !served || listOf(served, REPLICAS).includes(name)
     if (merged === 'ahead' && row.placed === placement) return
-    if (merged === 'equal' && names.includes(host.selfName) && names.every(isServed))
-      transfers.markPlaced(key, row, placement)
-    else transfers.move(key, row)
+    const isServed = (name: string) => listOf(served, REPLICAS).includes(name)
+    const isPlaced =
+      placement.keepersOf(key, row.isWide).includes(host.selfName) &&
+      placement.keepersOf(key, false).every(isServed)
+    if (merged !== 'equal' || !isPlaced) transfers.move(key, row)
+    // The sender may not know all keepers of a wide row, so a move that this member owes goes on.
+    else if (row === other || !row.isWide) transfers.markPlaced(key, row, placement)
   }
 
   /** Takes a row from the storage. */

@@ -69,7 +69,9 @@ export class StoredCounts {
   /** Stores a row if its window calls for that. */
   save(key: string, row: CountRow): void {
     invariant(!row.isChanged, 'a stored count has all its hits in its tallies')
-    if (row.stamp === 0 || !this.#parts.rows.isStored) return
+    // A row that a full table has evicted returns with its next change, and not with each move.
+    if (row.stamp === 0 || row.stamp === row.savedStamp || !this.#parts.rows.isStored) return
+    row.savedStamp = row.stamp
     if (this.#entries.get(key, this.#parts.clock.now())?.count.stamp !== row.stamp)
       this.#keep(key, copyOf(row))
   }
