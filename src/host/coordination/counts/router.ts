@@ -140,20 +140,18 @@ export class Router {
     const read = (answer: Body, isLate: boolean) => {
       const outcomes = listOf(answer.counts, calls.length).map(readOutcome)
       onAnswer(owner, answer)
-      if (isLate) this.#refund(calls, outcomes)
+      if (isLate) this.#undo(calls, outcomes)
       else end(outcomes)
     }
     courier.send(owner, 'changes', body, read, () => end([]))
   }
 
-  /** An owner that has answered too late has counted hits that the next one counts too. Their window must outlast the refund. */
-  #refund(calls: readonly Call[], outcomes: readonly Outcome[]): void {
+  /** An owner that has answered too late has applied changes that the next one applies too. That may hold for an undo as well. */
+  #undo(calls: readonly Call[], outcomes: readonly Outcome[]): void {
     for (const [at, { change }] of calls.entries()) {
-      const [{ key, how, hits, windowMs, limit }, count] = [change, outcomes[at]]
-      if (count === undefined || how !== 'add' || hits <= 0 || count.hits < hits) continue
-      if (count.leftMs !== -1 && count.leftMs <= 2 * LATE_WITHIN_MS) continue
-      const refund = { key, how, hits: -hits, windowMs, limit, isCovered: true }
-      this.send({ change: refund, caller: undefined, onEnd: undefined, sinceMs: undefined })
+      if (!canUndo(change, outcomes[at])) continue
+      const undo = { ...change, hits: -change.hits, over: undefined, isCovered: true }
+      this.send({ change: undo, caller: undefined, onEnd: undefined, sinceMs: undefined })
     }
   }
 
@@ -189,6 +187,13 @@ export class Router {
     if (!isHeld) return answer()
     return waitAtMost(host.clock, { timeoutMs: HOLD_MS }, Promise.race(waits)).then(answer)
   }
+}
+
+/** The window must outlast the undo. A count that has stopped at zero does not show how much a refund has taken. */
+function canUndo({ how, hits, isCovered, isSigned }: Change, count: Outcome): boolean {
+  if (count === undefined || how !== 'add' || hits === 0) return false
+  if (count.leftMs !== -1 && count.leftMs <= 2 * LATE_WITHIN_MS) return false
+  return isSigned === true || count.hits > 0 || isCovered === true
 }
 
 function pass(call: Call): void {
