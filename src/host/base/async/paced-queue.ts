@@ -11,25 +11,34 @@ import { TurnMeter } from './turn-meter.ts'
 export const BATCH_CALLS = 64
 const BATCHES_MAX = 256
 export const ITERATION_CALLS_MAX = BATCH_CALLS * BATCHES_MAX
+/** Batches that end within this time of their iteration are quick. */
+const QUICK_MS = 5
+
+export interface PaceListener {
+  /** `isFollowed`: the batches so far were quick, and another one follows in this iteration. */
+  readonly onBatchEnd?: (isFollowed: boolean) => void
+  readonly onIterationEnd?: () => void
+}
 
 /** The number of queues with waiting calls, by the clock of their node. */
 const busyByClock = new WeakMap<Clock, number>()
 
 export class PacedQueue {
   readonly #clock: Clock
-  readonly #onIterationEnd: (() => void) | undefined
+  readonly #listener: PaceListener
   readonly #slice: Slice
   #added: (() => void)[] = []
   /** Older calls, the next one last. */
   #due: (() => void)[] = []
   #batchesLeft = 0
+  #startMs: Millis = 0
   #untilMs: Millis | undefined
   #isPaused = false
 
-  constructor(clock: Clock, onIterationEnd?: () => void) {
+  constructor(clock: Clock, listener: PaceListener = {}) {
     this.#clock = clock
     this.#slice = new Slice(TurnMeter.of(clock))
-    this.#onIterationEnd = onIterationEnd
+    this.#listener = listener
   }
 
   get size(): number {
@@ -70,6 +79,7 @@ export class PacedQueue {
       this.#due = this.#added.reverse().concat(this.#due)
       this.#added = []
       const nowMs = clock.now()
+      this.#startMs = nowMs
       const sliceMs = this.#slice.begin(nowMs, this.#countBusy(0))
       this.#untilMs = sliceMs > 0 ? nowMs + sliceMs : Number.NEGATIVE_INFINITY
     }
@@ -77,12 +87,14 @@ export class PacedQueue {
       if (this.#isPaused || clock.now() > this.#untilMs) break
       this.#due.pop()?.()
     }
-    if (--this.#batchesLeft > 0) return
+    this.#batchesLeft--
+    this.#listener.onBatchEnd?.(this.#batchesLeft > 0 && clock.now() < this.#startMs + QUICK_MS)
+    if (this.#batchesLeft > 0) return
     this.#untilMs = undefined
     this.#slice.end(clock.now(), this.#due.length > 0 && !this.#isPaused)
     if (this.size === 0 || this.#isPaused) this.#countBusy(-1)
     else this.#plan()
-    this.#onIterationEnd?.()
+    this.#listener.onIterationEnd?.()
   }
 
   #countBusy(change: number): number {

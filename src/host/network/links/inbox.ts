@@ -10,7 +10,7 @@
 // Behind the write marks of the sender, the queue pauses until those writes are here, and during the start until
 // the application has its node. Urgent messages go on.
 
-import { BATCH_CALLS, PacedQueue } from '../../base/async/paced-queue.ts'
+import { BATCH_CALLS, PacedQueue, type PaceListener } from '../../base/async/paced-queue.ts'
 import { noteReading } from '../../base/async/slice.ts'
 import type { Connection } from './connection.ts'
 import type { Burst, LinkParts } from './link-parts.ts'
@@ -18,11 +18,11 @@ import type { Outgoing } from './outgoing.ts'
 import type { Session } from './session.ts'
 import { refusalOf, type Verdict } from './verdict.ts'
 
-export interface InboxParts extends Pick<LinkParts, 'clock' | 'deliver' | 'user'> {
+export interface InboxParts
+  extends Required<PaceListener>,
+    Pick<LinkParts, 'clock' | 'deliver' | 'user'> {
   readonly from: string
   readonly onRefusal: (refusal: number) => void
-  /** Called after each iteration that has delivered waiting messages. */
-  readonly onIterationEnd: () => void
 }
 
 /** For how long one read may deliver at once. */
@@ -41,7 +41,7 @@ export class Inbox {
 
   constructor(parts: InboxParts) {
     this.#parts = parts
-    this.#waiting = new PacedQueue(parts.clock, parts.onIterationEnd)
+    this.#waiting = new PacedQueue(parts.clock, parts)
   }
 
   get isEmpty(): boolean {

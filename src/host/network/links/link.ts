@@ -84,6 +84,7 @@ export class Link {
       user: parts.user,
       deliver: parts.deliver,
       onRefusal: (refusal) => void this.#refusalsToTell.push(refusal),
+      onBatchEnd: (isFollowed) => parts.shared.hold(isFollowed),
       onIterationEnd: () => this.#confirmDelivered(),
     })
     this.#handshake = new Handshake({

@@ -26,6 +26,7 @@ type Group = (Sharer & { readonly writer: Writer })[]
 export class SharedFrames {
   readonly #clock: Clock
   #planned: Writer[] = []
+  #isHeld = false
 
   constructor(clock: Clock) {
     this.#clock = clock
@@ -34,11 +35,25 @@ export class SharedFrames {
   plan(writer: Writer): void {
     if (writer.isPlanned) return
     writer.isPlanned = true
-    if (this.#planned.push(writer) === 1) inMicrotask(this.flush)
+    if (this.#planned.push(writer) === 1) inMicrotask(this.#flushUnlessHeld)
+  }
+
+  /**
+   * Keeps the planned writes until the next call. The answers to quick batches of received messages then share
+   * a frame, and wake their receiver once.
+   */
+  hold(isHeld: boolean): void {
+    if (this.#isHeld && !isHeld) inMicrotask(this.#flushUnlessHeld)
+    this.#isHeld = isHeld && this.#planned.length > 0
+  }
+
+  readonly #flushUnlessHeld = (): void => {
+    if (!this.#isHeld) this.flush()
   }
 
   readonly flush = (): void => {
     const planned = this.#planned
+    this.#isHeld = false
     if (planned.length === 0) return
     this.#planned = []
     for (const writer of planned) writer.isPlanned = false

@@ -2,6 +2,9 @@
 
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { LinkFrames } from '../../../../src/core/wire/index.ts'
+import { BATCH_CALLS, PacedQueue } from '../../../../src/host/base/async/paced-queue.ts'
+import { realClock } from '../../../../src/host/base/clock.ts'
+import { SharedFrames, type Writer } from '../../../../src/host/network/links/shared-frames.ts'
 import { simCluster } from '../../../../src/testing/index.ts'
 
 async function rig(nodes: number) {
@@ -65,4 +68,25 @@ test('a message in a shared frame is not sent again to a restarted member', asyn
   cluster.start('n4').channel('x').on(again)
   expect((await cluster.complete(sent)).failed.map(({ name }) => name)).toEqual(['n4'])
   expect([sharers(), again.mock.calls]).toEqual([[3], []])
+})
+
+test.each([
+  { callMs: 0, frames: 1 },
+  { callMs: 0.1, frames: 4 },
+])('answers to four batches of calls of $callMs ms take $frames frames', async (row) => {
+  let nowMs = 0
+  const clock = { ...realClock(), now: () => nowMs }
+  const shared = new SharedFrames(clock)
+  const flush = vi.fn()
+  const writer = { isPlanned: false, flush } as unknown as Writer
+  const { promise, resolve } = Promise.withResolvers<void>()
+  const onBatchEnd = (isFollowed: boolean) => shared.hold(isFollowed)
+  const queue = new PacedQueue(clock, { onBatchEnd, onIterationEnd: () => clock.soon(resolve) })
+  for (let at = 0; at < 4 * BATCH_CALLS; at++)
+    queue.add(() => {
+      nowMs += row.callMs
+      shared.plan(writer)
+    })
+  await promise
+  expect(flush).toHaveBeenCalledTimes(row.frames)
 })
