@@ -10,7 +10,7 @@
 // that part listens to it. Nothing runs before `runtime.ts` starts the driver.
 
 import { isLoopbackHost } from '../core/base/address.ts'
-import type { Config, Millis } from '../core/index.ts'
+import { type Config, type Millis, probePhaseMs } from '../core/index.ts'
 import { Commands } from './base/async/commands.ts'
 import { EffectCalls } from './base/async/effect-calls.ts'
 import { Sections } from './base/async/sections.ts'
@@ -74,7 +74,8 @@ function addBase(given: NodeParts) {
   const faults = new Faults(clock, () => ({ ...machine.counters(), ...transport.counters() }))
   const limits = { ...MESSAGE_LIMITS, ...given.limits, faults }
   const gridMs = gridOf(config)
-  const driver = new Driver({ machine, clock, gridMs, record, onFailure: failed.emit })
+  const phaseMs = probePhaseMs(config.advertise, config.probeIntervalMs)
+  const driver = new Driver({ machine, clock, gridMs, phaseMs, record, onFailure: failed.emit })
   const commands = new Commands({
     clock,
     feed: (id, command) => driver.feed({ kind: 'command', id, command }),
@@ -191,6 +192,7 @@ function addSharing(parts: ReturnType<typeof addMessaging>) {
   messenger.activity.disk = () => storage.report()
   const coordination = new Coordination({
     ...parts,
+    nextTurn: parts.driver.nextTurn,
     rows,
     isRestored: () => storage.isComplete,
     joined: (waiting) => readiness.wait({ isJoinEnough: true, ...waiting }, 'joining the cluster'),

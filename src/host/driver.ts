@@ -21,6 +21,8 @@ export interface DriverParts {
   readonly clock: Clock
   /** Alarms are delayed to a multiple of this, so that nodes in one process wake up together. */
   readonly gridMs: Millis
+  /** Where in their interval the probes are due. */
+  readonly phaseMs?: Millis
   /** Called after an internal error of the core or of `take`, when the driver has stopped. */
   readonly onFailure: (error: unknown) => void
   /** Receives every input with the time at which it is applied. */
@@ -122,6 +124,13 @@ export class Driver implements Part {
     }
     this.#busy = false
     this.#rearm()
+  }
+
+  /** The time of a periodic timer's next turn, within `everyMs`. These turns meet the probes, and share their wake-up. */
+  readonly nextTurn = (everyMs: Millis): Millis => {
+    const { clock, gridMs, phaseMs = 0 } = this.#parts
+    const firstMs = Math.ceil(phaseMs / gridMs) * gridMs
+    return firstMs + (Math.floor((clock.now() - firstMs) / everyMs) + 1) * everyMs
   }
 
   /** Ends the loop; every later input is ignored. */

@@ -48,7 +48,7 @@ import { Schedules } from './schedules/schedules.ts'
 import { Singletons } from './singleton.ts'
 
 export interface CoordinationParts
-  extends Pick<CoordinationHost, 'clock' | 'logger' | 'ready'>,
+  extends Pick<CoordinationHost, 'clock' | 'logger' | 'nextTurn' | 'ready'>,
     Pick<
       CouncilParts,
       'aloneAfterMs' | 'allowsSplit' | 'isUnusedPort' | 'resolve' | 'seeds' | 'store'
@@ -319,6 +319,7 @@ function makeHost(parts: CoordinationParts): CoordinationHost {
   const announce = (marks: string) => commands.tell({ kind: 'add-marks', marks })
   return {
     clock,
+    nextTurn: parts.nextTurn,
     limits: parts.limits,
     logger,
     paths,

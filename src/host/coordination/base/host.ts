@@ -1,5 +1,6 @@
 // What the parts of coordination need from the node that they belong to.
 
+import type { Millis } from '../../../core/index.ts'
 import type { NodeMessages } from '../../api/messages-api.ts'
 import type { Logger, Node } from '../../api/node-api.ts'
 import type { Waiting } from '../../api/waiting-api.ts'
@@ -12,6 +13,8 @@ import type { Roster } from './roster.ts'
 
 export interface CoordinationHost extends Pick<NodeMessages, 'request' | 'onRequest'> {
   readonly clock: Clock
+  /** When a timer with this period rings next, so that it shares a wake-up with the probes. */
+  readonly nextTurn: (everyMs: Millis) => Millis
   readonly logger: Logger
   readonly limits: CallLimits
   readonly borrowLink: (name: string) => void

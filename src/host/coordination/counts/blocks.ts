@@ -37,10 +37,10 @@ export class Blocks {
 
   /** Begins to beat, if this node has other members. */
   watch(): void {
-    const { clock, roster } = this.#parts.host
+    const { clock, nextTurn, roster } = this.#parts.host
     if (this.#awakeMs !== NEVER || this.#isClosed || !roster.hasOthers) return
     this.#awakeMs = clock.now()
-    this.#beat.set(this.#awakeMs + BEAT_MS)
+    this.#beat.set(nextTurn(BEAT_MS))
   }
 
   /** Call it before anything that relies on the absence of a block. */
