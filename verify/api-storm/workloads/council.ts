@@ -127,7 +127,12 @@ export function maySplit(world: World, quorum: Quorum, fromMs: number, toMs: num
   const isApart = (outage: Outage) =>
     hasNewcomer(world, outage, toMs) && !isCountSafe(world, quorum, outage.fromMs, toMs)
   if (plan.splitBrain === 'allow' && world.outagesIn(sinceMs, toMs).some(isApart)) return true
-  return splits.allWithin(sinceMs, toMs).some((split) => {
+  // Gossip over UDP can end a verdict while connections are still refused. The councils merge only over TCP.
+  const refusing = world
+    .outagesIn(sinceMs, toMs)
+    .filter((one) => isRefusing(one) && one.toMs >= sinceMs)
+  const splitSinceMs = Math.min(sinceMs, ...refusing.map((one) => one.fromMs))
+  return splits.allWithin(splitSinceMs, toMs).some((split) => {
     if (plan.splitBrain === 'allow') return !isCountSafe(world, quorum, split.fromMs, toMs)
     // A restarted majority of fixed seeds looks like a cold start.
     if (split.cause === 'groups that had not met') return plan.seeds === 'fixed'
