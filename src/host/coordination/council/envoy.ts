@@ -25,6 +25,8 @@ const CURSORS_MAX = 64
 export interface Records {
   /** Grows with each change. */
   readonly version: number
+  /** It has never had a row that a leave must wait for. */
+  readonly isEmpty: boolean
   page(since: number): Page
   /** Throws if a row is wrong. */
   merge(rows: readonly unknown[]): void

@@ -136,7 +136,7 @@ export class Reviewer {
     if (this.state === 'closed') return
     this.state = 'leaving'
     this.#parts.envoy.failures = 0
-    if (this.#parts.records.version === 0) this.#resignMs = this.#host.clock.now() + EMPTY_SEAT_MS
+    if (this.#parts.records.isEmpty) this.#resignMs = this.#host.clock.now() + EMPTY_SEAT_MS
     if (!this.isIdle) this.#by(this.#host.clock.now())
   }
 

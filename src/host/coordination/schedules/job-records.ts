@@ -41,6 +41,7 @@ type Group = Map<string, Row>
 export class JobRecords implements JobRows {
   /** Called with each record that has changed. */
   onChange: ((record: JobRecord) => void) | undefined
+  idleVersions = 0
   readonly #host: Host
   readonly #nextVersion: () => number
   /** Each group has the row first that has changed longest ago. */
@@ -87,6 +88,7 @@ export class JobRecords implements JobRows {
     const group = openOf(record.runs, nowMs).length > 0 ? this.#open : history
     this.#makeRoom(group, job)
     group.set(job, { record, version: this.#nextVersion() })
+    if (record.runs.length === 0) this.idleVersions++
     this.onChange?.(record)
   }
 

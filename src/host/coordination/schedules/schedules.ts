@@ -159,6 +159,7 @@ export class Schedules implements Part {
 
   leave(): void {
     this.#isLeaving = true
+    this.#nextPoll.stop()
     for (const claim of this.#claimParts.running) claim.leave()
   }
 

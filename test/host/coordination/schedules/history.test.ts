@@ -1,9 +1,9 @@
 // Any member answers with the last run, success and failure of a scheduled job.
 
-import { expect, test, vi } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { jobHistory, runOnce, type ScheduledRun } from '../../../../src/adapters/once.ts'
 import { metricsText } from '../../../../src/agent/health.ts'
-import { schedulesOf } from '../../../../src/host/coordination/schedules/schedules.ts'
+import { Schedules, schedulesOf } from '../../../../src/host/coordination/schedules/schedules.ts'
 import type { Node } from '../../../../src/host/index.ts'
 import { activityOf } from '../../../../src/host/reports/activity/activity.ts'
 import { loggerTo, messagesOf } from '../rig.ts'
@@ -53,10 +53,9 @@ test('the history outlasts all voters leaving at once', async () => {
   expect((await read())?.last?.plannedMs).toBe(plannedMsOf(2))
 })
 
-test('records delay the leave of a busy voter no more than keys do', async () => {
-  const leaveMs = async (rig: typeof scheduledRig) => {
-    const { cluster } = await rig({ nodes: 3 })
-    await cluster.complete(cluster.node('n1').claim('mail', { ttlMs: MINUTE_MS }))
+test('records do not delay the leave of a busy member', async () => {
+  const leaveMs = async () => {
+    const { cluster } = await scheduledRig({ nodes: 3 })
     await cluster.run(8000)
     cluster.busy('n1', 500)
     await cluster.run(300)
@@ -64,7 +63,18 @@ test('records delay the leave of a busy voter no more than keys do', async () =>
     const leaving = cluster.node('n1').leave()
     return await cluster.complete(leaving.then(() => cluster.nowMs - startMs))
   }
-  expect(await leaveMs(scheduledRig)).toBeLessThan((await leaveMs(historyRig)) + 50)
+  const recordedMs = await leaveMs()
+  const schedule = vi.spyOn(Schedules.prototype, 'follow').mockReturnValue()
+  onTestFinished(() => schedule.mockRestore())
+  expect(recordedMs).toBeCloseTo(await leaveMs(), -2)
+})
+
+test('a leave beside a lost host reports no unfinished work for a history', async () => {
+  const { cluster } = await scheduledRig({ nodes: 2 })
+  const onUnfinished = vi.fn()
+  cluster.crash('n2')
+  await cluster.complete(cluster.node('n1').leave({ onUnfinished }))
+  expect(onUnfinished).not.toHaveBeenCalled()
 })
 
 test('the record of a thrown run needs no further iteration of the event loop', async () => {

@@ -36,6 +36,8 @@ export type ClaimRequest =
 
 /** The records of scheduled jobs (schedules/job-records.ts), which travel with the requests and replies. */
 export interface JobRows {
+  /** How many versions of the table of claims have gone to records without a run. */
+  readonly idleVersions: number
   /** The records of the jobs that these requests name or finish. */
   sentWith(requests: readonly ClaimRequest[]): readonly object[] | undefined
   /** The records that these requests ask for. A bid asks for that of its job. */

@@ -32,6 +32,11 @@ export class ClaimRecords implements Records {
     return this.#parts.claims.version
   }
 
+  /** A job that has never run is no work that a leave could leave unfinished. */
+  get isEmpty(): boolean {
+    return this.version === this.#parts.jobs.idleVersions
+  }
+
   page(since: number): Page {
     const nowMs = this.#parts.host.clock.now()
     const { claims } = this.#parts.claims.changes(since, PAGE_ROWS_MAX, nowMs)
