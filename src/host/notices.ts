@@ -2,7 +2,6 @@
 
 import type { Notice } from '../core/index.ts'
 import type { Assembly } from './assembly.ts'
-import { nextIteration } from './base/async/waiting.ts'
 import type { MemberChange } from './base/part.ts'
 import { TRACE_EVENT } from './base/trace-event.ts'
 import { memberEvent } from './messaging/events/node-events.ts'
@@ -79,10 +78,10 @@ function afterWrites(
 }
 
 /** The application can listen only once `createNode` has resolved, so it then gets the joins that it has missed. */
-export async function repeatJoins({ clock, hub, machine, reader, readiness, selfName }: Assembly) {
+export async function repeatJoins({ hub, machine, reader, readiness, selfName }: Assembly) {
   await readiness.wait({}, 'ready')
   const earlier = new Set(machine.memberViews().map(({ name }) => name))
-  await nextIteration(clock)
+  await readiness.beforeNextAnswer()
   if (!hub.wants('member-join')) return
   for (const member of reader.members({})) {
     const isLiving = member.status === 'alive' || member.status === 'suspect'

@@ -55,6 +55,7 @@ export class Readiness implements Part {
   /** It stays true when the members go. A node that was found may never complete a round of its own. */
   #hasJoined: boolean
   #checkPending = false
+  #beforePrompt: (() => void) | undefined
   #closed: HearsayError | undefined
   #obstacle: Obstacle | undefined
   #problem: string | undefined
@@ -107,6 +108,14 @@ export class Readiness implements Part {
     })
   }
 
+  /** Resolves in the next event loop iteration, or earlier to precede a prompt answer. */
+  beforeNextAnswer(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#beforePrompt = resolve
+      this.#parts.clock.soon(resolve)
+    })
+  }
+
   /** Why a wait has not ended yet. */
   lateText(atLeast: number | undefined): string {
     const alive = this.#parts.alive()
@@ -119,7 +128,10 @@ export class Readiness implements Part {
     const waiter: Waiter = { needs, settle }
     this.#waiters.add(waiter)
     if (this.#closed !== undefined) settle.reject(this.#closed)
-    else if (needs.isPrompt && needs.atLeast === undefined && this.isReady) this.#settle()
+    else if (needs.isPrompt && needs.atLeast === undefined && this.isReady) {
+      this.#beforePrompt?.()
+      this.#settle()
+    }
     // A node that is alone is prompt for every caller.
     else if (this.#hasJoined && this.#parts.living() === 1) this.#settle()
     else this.memberChanged()
