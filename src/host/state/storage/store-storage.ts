@@ -3,7 +3,7 @@
 // their writes (flushes.ts).
 //
 // Invariant: a changed row stays noted at its member until the writer has confirmed that the database has it. And a node is
-// complete only if it has read the database, or has caught up with a member that is complete.
+// complete only if it has read the database, or has caught up with a voter that is complete.
 
 import { backOffMs } from '../../../core/base/back-off.ts'
 import {
@@ -145,10 +145,10 @@ export class StoreStorage implements Storage {
     this.#election.by(clock.now() + GROUP_MS)
   }
 
-  /** A member shows its mark only when it has all that is stored. */
+  /** A member shows its mark only when it has all that is stored. But no vote asks a leaf for the finished jobs that it has read. */
   async #takeFromMember(): Promise<boolean> {
-    const { others } = this.#writers
-    const name = others[this.#parts.clock.seed() % others.length]
+    const { voters } = this.#writers
+    const name = voters[this.#parts.clock.seed() % voters.length]
     if (name === undefined) return false
     const sync = { kind: 'state-sync', peers: { name }, timeoutMs: ASK_MS } as const
     return (await this.#parts.commands.ask(sync, 'synced')).synced > 0

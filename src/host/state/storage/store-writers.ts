@@ -27,6 +27,11 @@ export class StoreWriters {
     return [...this.#rankByName.keys()].filter((name) => name !== this.#selfName)
   }
 
+  /** The others that accept connections, and so can vote. */
+  get voters(): readonly string[] {
+    return this.others.filter((name) => (this.#rankByName.get(name) ?? LEAF) < LEAF)
+  }
+
   get first(): string {
     return this.#standIn ?? this.#byRank
   }

@@ -116,3 +116,19 @@ test('the rows of all members outlast lost commits whose writer is killed', asyn
   const again = await cluster.complete(Promise.all(keys.map((key) => node.claim(key, DAY))))
   expect(again.filter(Boolean)).toHaveLength(0)
 })
+
+test('a finished job stays finished if an outbound-only worker reads the store before any voter', async () => {
+  const { cluster, options, store } = await stored(1)
+  await cluster.complete(cluster.node('n1').once('invoices', () => {}, DAY))
+  cluster.kill('n1')
+  const readableMs = cluster.nowMs + 6000
+  const read: typeof store.read = async (...given) => {
+    if (cluster.nowMs < readableMs) throw new Error('no connection yet')
+    return await store.read(...given)
+  }
+  for (const name of ['first', 'second'])
+    cluster.start(name, { ...options, state: { store: { ...store, read } } })
+  cluster.start('worker', { ...options, outboundOnly: true })
+  const outcome = await cluster.complete(cluster.node('first').once('invoices', () => {}, DAY))
+  expect(outcome).toEqual({ ran: false, by: 'n1' })
+})
