@@ -5,7 +5,7 @@ import { countKeyOf } from '../../../src/adapters/limits/shared-counts.ts'
 import { expressStore } from '../../../src/adapters/limits.ts'
 import { Rendezvous } from '../../../src/host/base/rendezvous.ts'
 import type { SimCluster } from '../../../src/testing/index.ts'
-import { messagesOf, settled } from './rig.ts'
+import { loggerTo, messagesOf, settled } from './rig.ts'
 
 const KEYS = Array.from({ length: 60 }, (_, at) => `client ${at}`)
 
@@ -160,6 +160,17 @@ test('a hit that reaches a blocked owner also by a detour counts once', async ()
   await using cluster = await withLimiters(3)
   cluster.freeze('n3', 800)
   expect([await hitAll(cluster, 'n1'), await hitAll(cluster, 'n2')]).toEqual([[1], [2]])
+})
+
+test('a detour that fails logs no error', async () => {
+  const warnings: string[] = []
+  await using cluster = await settled({ nodes: 3, options: { logger: loggerTo(warnings) } })
+  for (const name of cluster.names) storeOn(cluster, name)
+  await cluster.run(3000)
+  cluster.freeze('n3', 4000)
+  await hitAll(cluster, 'n1')
+  await cluster.run(3000)
+  expect(warnings.filter((text) => text.includes('threw'))).toEqual([])
 })
 
 describe('a count far below its limit', () => {

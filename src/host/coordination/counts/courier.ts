@@ -19,6 +19,7 @@ import { type Keepers, readStatus } from './keepers.ts'
 
 const REQUEST = 'hearsay:counts'
 const DETOUR_REQUEST = 'hearsay:counts-detour'
+const NO_ANSWER = ''
 /** A member is passed over after this time without a byte. */
 export const QUIET_MS = 1000
 /** An answer may wait this long for an event, so that its request takes no detour. */
@@ -88,7 +89,9 @@ export class Courier {
     onRequest(REQUEST, ({ text }) => this.#answer(fieldsOf(JSON.parse(text))))
     onRequest(DETOUR_REQUEST, async (message) => {
       const { to, text } = fieldsOf(JSON.parse(message.text))
-      return (await request(textOf(to), REQUEST, String(text), { timeoutMs: ASK_MS })).text
+      const asking = request(textOf(to), REQUEST, String(text), { timeoutMs: ASK_MS })
+      // A rejection would be logged as an error of the application.
+      return (await asking.catch(() => undefined))?.text ?? NO_ANSWER
     })
   }
 
@@ -193,9 +196,11 @@ export class Courier {
     const [name, payload] = via ? [DETOUR_REQUEST, JSON.stringify({ to, text })] : [REQUEST, text]
     letter.attempts++
     letter.running++
+    const reject = (error?: unknown) =>
+      this.#parts.host.clock.soon(() => this.#onFailure(letter, error, via))
     this.#parts.host.beginRequest(via ?? to, name, payload, timeoutMs, {
-      resolve: (answer) => this.#onAnswer(letter, answer.text, via),
-      reject: (error) => this.#parts.host.clock.soon(() => this.#onFailure(letter, error, via)),
+      resolve: ({ text }) => (text === NO_ANSWER ? reject() : this.#onAnswer(letter, text, via)),
+      reject,
     })
   }
 
