@@ -164,7 +164,8 @@ test('a hit that reaches a blocked owner also by a detour counts once', async ()
 
 test('a detour that fails logs no error', async () => {
   const warnings: string[] = []
-  await using cluster = await settled({ nodes: 3, options: { logger: loggerTo(warnings) } })
+  const logger = { ...loggerTo(warnings), error: loggerTo(warnings).warn }
+  await using cluster = await settled({ nodes: 3, options: { logger } })
   for (const name of cluster.names) storeOn(cluster, name)
   await cluster.run(3000)
   cluster.freeze('n3', 4000)

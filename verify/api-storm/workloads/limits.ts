@@ -102,7 +102,12 @@ function checkCount(world: World, key: string, read: Call<number>, hits: readonl
   if (least > 0 && killsIn(world, hits[0]?.atMs ?? 0, NEVER).length > 0)
     world.judge('count outlasts a kill')
   if (least === most) world.count('count that must be exact')
-  if (!(count >= least)) world.report('delivery', read, `is ${read.error?.message ?? count} after ${least} hits of ${key}`)
+  if (!(count >= least))
+    world.report(
+      'delivery',
+      read,
+      `is ${read.error?.message ?? count} after ${least} hits of ${key}`,
+    )
   if (count > most)
     world.report('duplicates', read, `is ${count} after ${hits.length} hits of ${key}`)
 }

@@ -9,11 +9,12 @@
 // in the member table. Only members among many show that mark, since they cannot all ask each other.
 // A member that is *passed over* has not answered (courier.ts), and keeps no counts until it does.
 
-import { isLiving, MARK, type MemberView } from '../../../core/index.ts'
+import { isLiving, MARK, type MemberView, type Millis } from '../../../core/index.ts'
 import { listOf, numberOf, textOf } from '../../base/fields.ts'
 import { Rendezvous } from '../../base/rendezvous.ts'
 import type { CoordinationHost } from '../base/host.ts'
 import { FEW, mayKeep } from '../base/roster.ts'
+import { ASK_MS } from '../base/times.ts'
 import { Placement, REPLICAS } from './placement.ts'
 
 export type Role = 'owner' | 'standby' | 'none'
@@ -25,8 +26,8 @@ export interface Keeper {
   role: Role
   /** Empty until the member has sent its status. */
   process: string
-  /** A late answer of this process says nothing about its successor. */
-  formerProcess?: string
+  /** A late message of this process says nothing about its successor. One after `untilMs` shows that the order was the reverse. */
+  former?: { readonly process: string; readonly untilMs: Millis } | undefined
   version: number
   /** Changes whenever the member may have lost or missed rows. */
   life: number
@@ -106,7 +107,9 @@ export class Keepers {
   /** Takes the status of a member from the member itself. */
   noteStatus([name, process, role, version]: Status): void {
     const known = this.get(name)
-    if (known === this.self || known?.formerProcess === process) return
+    const { clock } = this.#host
+    if (known === this.self) return
+    if (known?.former?.process === process && clock.now() < known.former.untilMs) return
     if (known === undefined && this.#host.roster.view(name)?.status === 'left') return
     const isSame = known?.process === process
     if (isSame && version <= known.version) {
@@ -114,8 +117,9 @@ export class Keepers {
     } else if (known?.process === '' && known.role === role && !known.isPassedOver)
       Object.assign(known, { process, version })
     else {
-      const formerProcess = (isSame ? known.formerProcess : known?.process) ?? ''
-      this.#change(name, { process, formerProcess, role, version, isPassedOver: false })
+      const replaced = known && { process: known.process, untilMs: clock.now() + ASK_MS }
+      const former = isSame ? known.former : replaced
+      this.#change(name, { process, former, role, version, isPassedOver: false })
     }
   }
 
