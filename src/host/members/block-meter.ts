@@ -1,15 +1,17 @@
-// Measures the blocks of this process's event loop. It needs a frequent timer, so it runs only while
-// members ask for its result.
+// Measures the blocks of this process's event loop. It runs only while members ask for its result, and its timer
+// is frequent only after a block.
 
 import type { Millis } from '../../core/index.ts'
 import type { Clock } from '../base/clock.ts'
-import { Deadline } from '../base/deadline.ts'
+import { Deadline, NEVER } from '../base/deadline.ts'
 
 const TICK_MS = 25
-/** Two ticks this far apart show a block. */
+/** After this time without a block, ticks only take samples. Their period must not divide that of a usual habit. */
+const SAMPLES = { afterMs: 10_000, tickMs: 230 }
+/** A block is at least this long. */
 const BLOCK_MS = 75
-/** The meter stops after so many ticks without a question. A time would run out during a long block. */
-const TICKS_MAX = 200
+/** The meter stops after ticks of this total without a question. A deadline would pass during a long block. */
+const RUN_MS = 5000
 /** A new process loads its code for this time. */
 const START_MS = 10_000
 /** Blocks are a habit if the last minute has so many, over such a span, and of such a total. */
@@ -23,8 +25,8 @@ export class BlockMeter {
   readonly #alarm: Deadline
   readonly #startMs: Millis
   #blocks: { readonly endMs: Millis; readonly lengthMs: Millis }[] = []
-  #tickMs: Millis = 0
-  #ticksLeft = 0
+  #dueMs: Millis = 0
+  #leftMs: Millis = 0
 
   constructor(clock: Clock) {
     this.#clock = clock
@@ -35,8 +37,9 @@ export class BlockMeter {
   /** The median length of the blocks if they are a habit, else 0. Keeps the meter running. */
   read(): Millis {
     const nowMs = this.#clock.now()
-    if (this.#ticksLeft === 0) this.#planTick(nowMs)
-    this.#ticksLeft = TICKS_MAX
+    const isStopped = this.#dueMs === 0
+    this.#leftMs = RUN_MS
+    if (isStopped) this.#planTick(nowMs)
     const blocks = this.#blocks.filter(({ endMs }) => nowMs - endMs < KEPT_MS)
     this.#blocks = blocks
     const [first, last] = [blocks[0], blocks.at(-1)]
@@ -54,14 +57,18 @@ export class BlockMeter {
 
   #tick(): void {
     const endMs = this.#clock.now()
-    const lengthMs = endMs - this.#tickMs
+    const lengthMs = endMs - this.#dueMs + TICK_MS
     if (lengthMs >= BLOCK_MS && endMs - this.#startMs > START_MS)
       this.#blocks.push({ endMs, lengthMs })
-    if (--this.#ticksLeft > 0) this.#planTick(endMs)
+    if (this.#leftMs > 0) this.#planTick(endMs)
+    else this.#dueMs = 0
   }
 
   #planTick(nowMs: Millis): void {
-    this.#tickMs = nowMs
-    this.#alarm.by(nowMs + TICK_MS)
+    const isCalm = nowMs - (this.#blocks.at(-1)?.endMs ?? -NEVER) >= SAMPLES.afterMs
+    const tickMs = isCalm ? SAMPLES.tickMs : TICK_MS
+    this.#leftMs -= tickMs
+    this.#dueMs = nowMs + tickMs
+    this.#alarm.by(this.#dueMs)
   }
 }
