@@ -13,6 +13,7 @@ interface Indexed {
   readonly joined: Uint8Array | undefined
 }
 
+const NEVER = Number.POSITIVE_INFINITY
 const byKey = (one: Indexed, other: Indexed) => (one.key < other.key ? -1 : 1)
 const isHeld = ({ joined }: Indexed) => joined !== undefined
 
@@ -66,6 +67,8 @@ export class KeyOrder<Row extends Indexed> {
 export class KeyCount<Row extends Indexed> {
   #lasting = 0
   readonly #endsMsByRow = new Map<Row, number>()
+  /** How many of these end after `fromMs`. None of them ends before `untilMs`, so the count holds until then. */
+  #open = { count: 0, fromMs: NEVER, untilMs: NEVER }
 
   constructor(rows: Iterable<Row>) {
     for (const row of rows) this.follow(row, undefined)
@@ -74,17 +77,28 @@ export class KeyCount<Row extends Indexed> {
   /** Takes the change of a row, whose join was `before`. */
   follow(row: Row, before: Uint8Array | undefined): void {
     const { joined, rules } = row
+    if ((this.#endsMsByRow.get(row) ?? -NEVER) > this.#open.fromMs) this.#open.count--
     if (isSet(rules, before) && !this.#endsMsByRow.delete(row)) this.#lasting--
     if (!isSet(rules, joined)) return
     const endsMs = rules.endsAt(joined)
-    if (endsMs === Number.POSITIVE_INFINITY && !isLease(joined)) this.#lasting++
-    else this.#endsMsByRow.set(row, endsMs)
+    if (endsMs === NEVER && !isLease(joined)) return void this.#lasting++
+    this.#endsMsByRow.set(row, endsMs)
+    this.#countOpen(endsMs)
+  }
+
+  #countOpen(endsMs: number): void {
+    if (endsMs <= this.#open.fromMs) return
+    this.#open.count++
+    this.#open.untilMs = Math.min(this.#open.untilMs, endsMs)
   }
 
   /** The keys that readers see at this time. `isHidden` may be left out while no lease is hidden. */
   at(wallMs: number, isHidden?: (row: Row) => boolean): number {
-    let count = this.#lasting
-    for (const endsMs of this.#endsMsByRow.values()) if (endsMs > wallMs) count++
+    if (wallMs < this.#open.fromMs || wallMs >= this.#open.untilMs) {
+      this.#open = { count: 0, fromMs: wallMs, untilMs: NEVER }
+      for (const endsMs of this.#endsMsByRow.values()) this.#countOpen(endsMs)
+    }
+    let count = this.#lasting + this.#open.count
     if (isHidden === undefined) return count
     for (const [row, endsMs] of this.#endsMsByRow) if (endsMs > wallMs && isHidden(row)) count--
     return count

@@ -1,7 +1,7 @@
 // Tests the order and the count of the keys of a map: they agree with a look at all rows, and need none.
 
 import * as fc from 'fast-check'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { Lattices, slotKey } from '../../../src/core/state/lattices/index.ts'
 import type { SlotContext } from '../../../src/core/state/lattices/lattice.ts'
 import { applyToRegister, isLease, register } from '../../../src/core/state/lattices/register.ts'
@@ -91,6 +91,16 @@ test.each([{}, { endsMs: 10 }])('a count of 8,000 keys reads only the written on
   counter.looks = 0
   count.follow(rowOf('new'), undefined)
   expect([count.at(5), counter.looks]).toEqual([8001, 1])
+})
+
+test('keys that expire are counted anew only once one has ended', () => {
+  const { rowOf, rows } = countedRows(8000, { endsMs: 10 })
+  const count = new KeyCount(rows)
+  count.at(1)
+  using scans = vi.spyOn(Map.prototype, 'values')
+  count.follow(rowOf('new'), undefined)
+  const counts = [count.at(5), count.at(9), count.at(10), count.at(11)]
+  expect([scans.mock.calls.length, counts]).toEqual([1, [8001, 8001, 0, 0]])
 })
 
 test('an order that nobody reads is given up before it has doubled', () => {
