@@ -27,6 +27,7 @@ const VIRTUAL = testsIn(
 const ISOLATED = [
   'test/agent/{doctor-release,serve-agent,state-folder}.test.ts',
   'test/docs/{api-examples,examples,programs}.test.ts',
+  'test/host/call-budget.test.ts',
   'test/host/copies/copies.test.ts',
   'test/host/reports/log/{logging,standard-error}.test.ts',
   'test/node/{async-context,disk-systems,system-errors}.test.ts',

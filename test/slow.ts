@@ -35,6 +35,7 @@ export const SLOW: readonly string[] = [
   'test/docs/programs.test.ts',
   'test/host/budget-costs.test.ts',
   'test/host/budget.test.ts',
+  'test/host/call-budget.test.ts',
   'test/host/contract/callbacks.test.ts',
   'test/host/contract/calls.test.ts',
   'test/host/copies/copies.test.ts',
