@@ -67,6 +67,7 @@ export class Runtime {
       await state.catchingUp.atStart()
       await storage.complete()
       await coordination.inheritClaims()
+      await coordination.council.settled()
       if (this.#closing !== undefined) return
       gate.open()
       readiness.valuesArrived()

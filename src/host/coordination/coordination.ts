@@ -84,7 +84,7 @@ export class Coordination implements Part {
   readonly leases: Leases
   readonly council: Council
   readonly schedules: Schedules
-  /** The last step before this node is ready. It never rejects. */
+  /** A step before this node is ready. It never rejects. */
   readonly inheritClaims: () => Promise<void>
   readonly #parts: CoordinationParts
   readonly #shards: Shards

@@ -3,7 +3,7 @@
 //
 //   the rule, without clock or I/O      term.ts, acceptor.ts, seating.ts, roll-call-rule.ts, state.ts
 //   evidence about other processes      attendance.ts, contact.ts, listing.ts, fence.ts, release-check.ts, shared-store.ts
-//   choosing the next term              reviewer.ts (when), review.ts (by which right), next-seats.ts (who), term-change.ts (how)
+//   choosing the next term              reviewer.ts (when), review.ts (by which right), next-seats.ts (who), term-change.ts (how); settling.ts waits
 //   without a quorum                    late-seats.ts and witness.ts for a tie; roll-call.ts and dials.ts
 //   questions and answers               messages.ts, envoy.ts, responder.ts, spreader.ts
 
@@ -22,6 +22,7 @@ import { ReleaseCheck } from './release-check.ts'
 import { answer, type ResponderParts } from './responder.ts'
 import { Reviewer } from './reviewer.ts'
 import type { Obstacle } from './roll-call-rule.ts'
+import { awaitSettled } from './settling.ts'
 import { SharedStore } from './shared-store.ts'
 import { Spreader } from './spreader.ts'
 import { type CouncilState, isApart, lacksVoters, type Reach, stateOf } from './state.ts'
@@ -252,6 +253,11 @@ export class Council {
       () => this.#reviewer.start(),
       () => {},
     )
+  }
+
+  /** Resolves once the term is the one that this new member calls for, or a wait would not help. */
+  settled(): Promise<void> {
+    return awaitSettled(this.#parts)
   }
 
   /** Returns whether another process has taken the name. */

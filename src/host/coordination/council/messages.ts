@@ -47,6 +47,8 @@ export interface Answer extends Standing {
   readonly isFenced: boolean
   /** The store has named a process that it misses: for the tie of its term, or for the one that it had won. */
   readonly hasLostTie: boolean
+  /** It is the first seat, and may be about to change the term. */
+  readonly isSettling: boolean
   /** Its store can break a tie, and the rank of the row that it was asked to read there. */
   readonly hasStore: boolean
   readonly read?: number | undefined
@@ -86,6 +88,7 @@ export function readAnswer(text: string): Answer {
     declines: fields.declines === true,
     isFenced: fields.isFenced === true,
     hasLostTie: fields.hasLostTie === true,
+    isSettling: fields.isSettling === true,
     hasStore: fields.hasStore === true,
     read: fields.read === undefined ? undefined : readCount(fields.read),
     isSought: fields.isSought === true,

@@ -36,6 +36,7 @@ export function answer(parts: ResponderParts, question: Question): Answer {
     declines: parts.reviewer.state === 'leaving' || host.roster.isLeafAmongOthers,
     isFenced: parts.isFenced(),
     hasLostTie: parts.hasLostTie(),
+    isSettling: parts.reviewer.isSettling,
     hasStore: witness.hasStore,
     isSought: parts.mayBeSought(),
     source: parts.listing.source,

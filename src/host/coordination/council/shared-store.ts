@@ -42,6 +42,7 @@ export class SharedStore {
   readonly #retry: Alarm
   #retryMs = Number.POSITIVE_INFINITY
   #rank = 0
+  #running = 0
   #isClosed = false
 
   constructor(parts: SharedStoreParts) {
@@ -64,6 +65,10 @@ export class SharedStore {
   readonly includes = ({ name, process }: Seat): boolean =>
     this.isWith(name) &&
     process === (this.#checkByName.get(name)?.process ?? this.#parts.host.processId)
+
+  get isChecking(): boolean {
+    return this.#running > 0
+  }
 
   /** Begins the checks that are due among these members. */
   check(names: Iterable<string>): void {
@@ -105,7 +110,9 @@ export class SharedStore {
 
   async #run(name: string, check: Check): Promise<void> {
     check.dueMs = Number.POSITIVE_INFINITY
+    this.#running++
     const finding = await this.#prove(name, check)
+    this.#running--
     if (this.#isClosed || finding === 'none') return
     if (finding === 'shared') return this.#parts.onNews()
     const pauseMs = backOffMs(check.failures++, PAUSE_MS.first, PAUSE_MS[finding])

@@ -25,6 +25,7 @@ const answer: Answer = {
   declines: true,
   isFenced: true,
   hasLostTie: true,
+  isSettling: true,
   hasStore: true,
   read: 3,
   isSought: true,

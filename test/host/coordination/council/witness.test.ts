@@ -53,13 +53,12 @@ describe.each(SEEDS)('with seeds of the kind %s', (seeds) => {
     expect(await lockMs(rig.cluster, other)).toBeLessThan(2000)
   })
 
-  test.each([1, 2, 3])('%i new replicas go on when the old ones vanish', async (nodes) => {
+  test.each([1, 2, 3])('%i new replicas go on once they are ready', async (nodes) => {
     await using rig = await besideStore(nodes, { seeds })
     const { cluster } = rig
     await cluster.run(100_000)
     const old = [...cluster.names]
     for (const name of old) await cluster.add(`new-${name}`)
-    await cluster.run(500)
     for (const name of old) cluster.crash(name)
     for (const name of cluster.names) expect(await lockMs(cluster, name)).toBeLessThan(5000)
   })

@@ -1,0 +1,32 @@
+// Keeps a node with a store from being ready while the first seat still adapts the council to it. A deployment may remove
+// the old network as soon as its successor is ready, and the store breaks only the tie of a term that has both.
+
+import { pause, waitAtMost } from '../../base/async/waiting.ts'
+import type { ReviewParts } from './review.ts'
+
+/** The change takes a few round trips, and two calls of the store. */
+const WITHIN_MS = 3000
+const AGAIN_MS = 10
+
+type SettlingParts = Pick<ReviewParts, 'acceptor' | 'envoy' | 'host' | 'witness'>
+
+export async function awaitSettled(parts: SettlingParts): Promise<void> {
+  const { clock, roster } = parts.host
+  if (!parts.witness.hasStore || !roster.isFew || roster.isLeafAmongOthers) return
+  const untilMs = clock.now() + WITHIN_MS
+  const isOn = () => clock.now() < untilMs
+  await waitAtMost(clock, { timeoutMs: WITHIN_MS }, askFirstSeat(parts, isOn))
+}
+
+/** A node that knows no term learns one from any member. */
+async function askFirstSeat({ acceptor, envoy, host }: SettlingParts, isOn: () => boolean) {
+  const { clock, paths, roster, selfName } = host
+  const firstSeat = () => acceptor.term?.seats.find(({ name }) => roster.lives(name))?.name
+  while (isOn()) {
+    const name = firstSeat() ?? [...roster.names].find((one) => one !== selfName)
+    if (name === undefined || name === selfName || paths.isLate(name)) return
+    const answer = await envoy.ask(name, { op: 'poll' })
+    if (answer?.isSettling) await pause(clock, AGAIN_MS)
+    else if (answer === undefined || name === (firstSeat() ?? name)) return
+  }
+}
