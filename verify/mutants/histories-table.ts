@@ -3,7 +3,8 @@
 import type { Mutant, Patch } from './mutant.ts'
 
 type Faults = NonNullable<Mutant['situation']>['faults']
-type Row = Pick<Mutant, 'name' | 'defect'> & Patch & { readonly faults: Faults }
+type Row = Pick<Mutant, 'name' | 'defect'> &
+  Patch & { readonly faults: Faults; readonly aim?: string }
 
 const rows: readonly Row[] = [
   {
@@ -87,6 +88,7 @@ const missedRows: readonly Row[] = [
   {
     name: 'make-up-ignores-take-over',
     defect: 'makes up a run although takeOver is false',
+    aim: 'duplicates',
     faults: GAPS,
     file: 'adapters/once/missed-runs.ts',
     find: "if (this.#parts.options.takeOver === false) return 'off'",
@@ -95,8 +97,8 @@ const missedRows: readonly Row[] = [
 ]
 
 const mutantOf =
-  (workload: string, aim: string) =>
-  ({ name, defect, faults, ...patch }: Row): Mutant => ({
+  (workload: string, usualAim: string) =>
+  ({ name, defect, faults, aim = usualAim, ...patch }: Row): Mutant => ({
     name,
     defect,
     aim,
