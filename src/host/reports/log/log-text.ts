@@ -13,7 +13,8 @@ export interface LogEntry {
 }
 
 const MESSAGE_LENGTH_MAX = 1_000
-const VALUE_LENGTH_MAX = 300
+/** Leaves room for a cause with its advice. */
+const VALUE_LENGTH_MAX = 600
 /**
  * A field is left out if the message contains its text, from this length on. A shorter match may be
  * chance.

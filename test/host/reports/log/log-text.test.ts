@@ -42,7 +42,7 @@ test('text from other members can neither end the line nor move the cursor', () 
 test('a field can be long or impossible to convert to text', () => {
   const circle: { self?: object } = {}
   circle.self = circle
-  expect(line({ circle, long: 'x'.repeat(5000) }).length).toBeLessThan(500)
+  expect(line({ circle, long: 'x'.repeat(5000) }).length).toBeLessThan(800)
   expect(line({ circle })).toContain('circle: an object')
 })
 
