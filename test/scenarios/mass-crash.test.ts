@@ -41,10 +41,10 @@ function crashAmongMembersThatNeed({ msPerInput }: { readonly msPerInput: number
   }
 }
 
-test('all know of 50 crashes among 200 members within three seconds, from about one copy of each report', () => {
+test('all know of 50 crashes among 200 members within a second, from about one copy of each report', () => {
   const cost = crashAmongMembersThatNeed({ msPerInput: 0 })
   expect(cost).toMatchObject({ failures: PAIRS, crashes: PAIRS })
-  expect(cost.knownMs).toBeLessThanOrEqual(seconds(3))
+  expect(cost.knownMs).toBeLessThanOrEqual(seconds(1))
   expect(cost.packetsPerPair).toBeLessThan(2)
   expect(cost.copiesPerPair).toBeLessThan(1.5)
 })

@@ -1,8 +1,8 @@
 // S8: no member is declared dead before the shortest suspicion is over (two probe intervals if
 // another member reports the death), or because of a push/pull alone. The checker counts only rows
 // it has seen, so its bound may be a little short, never too long. A crash needs no suspicion time, but
-// a refused connection and an unanswered ping of the observer itself. Among more than 32 members, two probe
-// intervals without a refutation may replace that ping. A suspicion does not grow with the cluster
+// a refused connection and an unanswered ping of the observer itself. Among more than 32 members, half a
+// probe interval without a refutation may replace that ping. A suspicion does not grow with the cluster
 // if the observer has itself pinged the member for that long.
 
 import type { Config, Evidence, Millis } from '../../core/index.ts'
@@ -68,7 +68,7 @@ function judgeCrash(name: string, all: readonly Evidence[], notes: Notes, ownMs:
   const isSilent = evidence.some((one) => one.kind === 'no-ack' && one.timeoutMs >= minMs - 1)
   const isRefused = evidence.some((one) => one.kind === 'stream' && one.outcome === 'refused')
   const heldMs = ownMs - (suspectByName.get(name)?.sinceMs ?? ownMs)
-  const isUnrefuted = notes.rows.size > 32 && heldMs >= 2 * (config?.probeIntervalMs ?? 0) - 1
+  const isUnrefuted = notes.rows.size > 32 && heldMs >= 0.5 * (config?.probeIntervalMs ?? 0) - 1
   if (isRefused && (isSilent || isUnrefuted)) return undefined
   return `${name} counts as crashed without a refusal and ${minMs} ms of silence`
 }

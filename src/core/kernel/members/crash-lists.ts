@@ -7,12 +7,18 @@ import type { Parts } from '../port/parts.ts'
 import { limitsNews, scheduleNews } from '../port/rumors.ts'
 import { type Member, ringPositionOf } from '../swim/member.ts'
 import type { CrashReport } from '../swim/suspicion.ts'
-import { refutationMs } from '../swim/suspicion.ts'
 import { queueRumor } from './refuting.ts'
 import { postponeComparison } from './table-comparison.ts'
 
 /** Leaves room in the packet for the head of the list, and for a refutation. */
 const SPARE_BYTES = 100
+/** The pings of other members and an urgent refutation fit into this part of a probe interval. */
+const REFUTE_SHARE = 0.5
+
+/** How long a listed member has to refute. */
+export function refutationMs({ awareness, config, now }: Parts): number {
+  return REFUTE_SHARE * config.probeIntervalMs + awareness.answerLagMs(now)
+}
 
 /** Counts a new report, and returns whether it belongs to a flood. Other programs cannot read a list. */
 export function isFlood(parts: Parts): boolean {
@@ -42,12 +48,12 @@ function list(parts: Parts, member: Member, { from, incarnation }: CrashReport):
 
 /** Queues the list in place of its shorter form. */
 export function gossipList(parts: Parts): void {
-  const { awareness, config, crashFlood, now, outbox } = parts
+  const { config, crashFlood, now, outbox } = parts
   const payload = encodeWitnessMessage({ kind: 'list', crashes: [...crashFlood.listed.values()] })
   if (crashFlood.rumor !== undefined) outbox.membership.remove(crashFlood.rumor)
   const message = encodeMessage({ kind: 'user', payload })
   crashFlood.rumor = outbox.membership.add(message, { exclusive: true })
   scheduleNews(parts, 'calm', 'tick')
   // Tables differ until the slowest member has reached its verdicts.
-  postponeComparison(parts, now + 2 * refutationMs(config) + awareness.answerLagMs(now))
+  postponeComparison(parts, now + config.probeIntervalMs + 2 * refutationMs(parts))
 }

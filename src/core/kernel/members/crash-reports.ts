@@ -1,8 +1,8 @@
 // Takes the reports of crashes that other members have proved; crash-lists.ts passes them on.
 //
 // Usually this node pings the member once, and fails it if no ack comes. In a flood, that would cost a packet
-// for each pair of survivor and victim. So only some members ping each victim, and the others give it the
-// time to refute that any dead message gives.
+// for each pair of survivor and victim. So only some members ping each victim, and the others give it
+// time to refute.
 //
 // Invariant: a report alone fails no member. After one report of a flood has proved false, all are pinged.
 
@@ -14,7 +14,7 @@ import type { Member } from '../swim/member.ts'
 import { detectsCrashes } from '../swim/rules.ts'
 import type { CrashReport } from '../swim/suspicion.ts'
 import { checkProven, checkReported, declareCrash } from './crash-checks.ts'
-import { isFlood, spreadReport } from './crash-lists.ts'
+import { isFlood, refutationMs, spreadReport } from './crash-lists.ts'
 import { applyVerdict } from './verdicts.ts'
 
 /** In a flood, about this many members ping each victim. */
@@ -80,7 +80,7 @@ function isReported({ pendingPings }: Parts, member: Member): boolean {
 function take(parts: Parts, member: Member, report: CrashReport, inList: boolean): void {
   spreadReport(parts, member, report, inList)
   if (!inList || isPinger(parts, member)) return checkProven(parts, member, report)
-  const verdict = parts.membership.awaitRefutation(member, report, parts.now)
+  const verdict = parts.membership.awaitRefutation(member, report, parts.now, refutationMs(parts))
   applyVerdict(parts, verdict, member.name, { how: 'check', isSpread: true })
 }
 

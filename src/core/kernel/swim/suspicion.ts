@@ -124,10 +124,6 @@ export function suspicionAmong(
  */
 const REFUTE_INTERVALS = 2
 
-export function refutationMs({ probeIntervalMs }: SuspicionRules): number {
-  return REFUTE_INTERVALS * probeIntervalMs
-}
-
 interface Accused {
   readonly status: string
   readonly sinceMs: number
@@ -143,11 +139,11 @@ export function shortenedSuspicion(
   { status, sinceMs, suspicion }: Accused,
   from: string,
   nowMs: number,
-  rules: SuspicionRules,
+  { probeIntervalMs }: SuspicionRules,
 ): Suspicion | undefined {
   if (suspicion?.isShortened === true) return suspicion
   const startMs = status === 'alive' ? nowMs : sinceMs
-  const lastsMs = refutationMs(rules)
+  const lastsMs = REFUTE_INTERVALS * probeIntervalMs
   if (nowMs >= startMs + lastsMs) return undefined
   return new Suspicion({
     from,
