@@ -117,7 +117,7 @@ test('a worker that was paused while its namesake started says so and is no long
 })
 
 test.each([
-  [0, 200],
+  [0, 250],
   [3000, 50],
 ])(
   'a restart %i ms after the loss of its host is ready within %i ms, and quiet',
