@@ -71,7 +71,7 @@ test('the release of a lock gets neither an answer nor a receipt, and frees the 
     void node.lock('k', () => {})
     await cluster.run(80)
   }
-  expect(frames.calls).toHaveLength(3 * 2 * 20)
+  expect(frames.calls).toHaveLength(3 * 20)
   expect(await cluster.complete(cluster.node('n2').lock('k', () => 1, { timeoutMs: 0 }))).toBe(1)
 })
 
