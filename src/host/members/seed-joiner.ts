@@ -306,7 +306,9 @@ export class Joining implements Part {
 
   /** A seed may have left for good, which is no problem while other members are alive. */
   #logMissed(failures: readonly JoinFailure[]): void {
-    if (this.#parts.hasOthers()) this.#logOtherCluster(failures)
+    // The last other member closes connections while it ends.
+    const mayBeEnding = this.#hasMetOthers && failures.some(isRejection)
+    if (this.#parts.hasOthers() || mayBeEnding) this.#logOtherCluster(failures)
     else this.#logFailed(failures)
   }
 
