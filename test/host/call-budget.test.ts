@@ -10,7 +10,7 @@ import { runOnce } from '../../src/adapters/once.ts'
 import type { Node, NodeParts } from '../../src/host/index.ts'
 import { type SimCluster, simCluster } from '../../src/testing/index.ts'
 import { EPOCH_MS } from '../../src/testing/sim-cluster/virtual-process.ts'
-import { countPromises, type Work, workOf } from './call-meter.ts'
+import { countArrayBytes, countPromises, type Work, workOf } from './call-meter.ts'
 
 vi.mock('../../src/host/hearsay.ts', async (original) => {
   const real = await original<typeof import('../../src/host/hearsay.ts')>()
@@ -29,6 +29,9 @@ const TAIL_MS = 5000
 /** Any change of the protocol gives the simulation another course, which moves the counts this much. */
 const SLACK = { share: 0.05, count: 0.1 }
 const VALUE = 'x'.repeat(100)
+const LARGE_VALUE = JSON.stringify(
+  Array.from({ length: 1400 }, (_, id) => ({ id, sku: `article-${id}` })),
+)
 const LIMIT = { points: 1000, duration: 600 }
 const ignore = () => {}
 
@@ -50,6 +53,11 @@ const SCENES: Readonly<Record<string, Scene>> = {
     },
   },
   'a write': { prepare: (caller) => (at) => caller.state.map('flags').set(`k${at % 100}`, VALUE) },
+  'a write of 45 kB': {
+    calls: 20,
+    everyMs: 100,
+    prepare: (caller) => () => caller.state.map('carts').set('ada', LARGE_VALUE),
+  },
   'a broadcast': {
     prepare(caller, { nodes }) {
       for (const node of nodes) node.on('user', ignore)
@@ -134,6 +142,20 @@ function expectWithinBudget(name: string, work: Work): void {
 
 test('an idle second stays within its budget', async () => {
   expectWithinBudget('an idle second', await idleSecond(await idleCluster()))
+})
+
+// Large arrays lie outside the heap, and a stream of them causes one full garbage collection after another.
+test('a large write allocates its size at most 35 times among three members', async () => {
+  const cluster = await idleCluster()
+  const carts = cluster.node('n1').state.map('carts')
+  const write = () => cluster.complete(carts.set('ada', LARGE_VALUE, { acks: 'all' }))
+  await write()
+  await cluster.run(TAIL_MS)
+  const bytes = await countArrayBytes(async () => {
+    await write()
+    await cluster.run(TAIL_MS)
+  })
+  expect(bytes / LARGE_VALUE.length).toBeLessThanOrEqual(35)
 })
 
 test.each(Object.entries(SCENES))('%s stays within its budget', async (name, scene) => {

@@ -1,4 +1,4 @@
-// Counts the work of virtual nodes: their timers, wake-ups and appends, and the promises of this process.
+// Counts the work of virtual nodes: their timers, wake-ups and appends, and the promises and arrays of this process.
 
 import { promiseHooks } from 'node:v8'
 import type { Clock, Node, NodeParts } from '../../src/host/index.ts'
@@ -62,6 +62,31 @@ export function countPromises(): () => void {
     if (!isInTurn && !turns.has(parent)) own.promises++
   })
   return () => stop()
+}
+
+/** The bytes of the byte arrays that are made or copied during some work. */
+export async function countArrayBytes(work: () => Promise<void>): Promise<number> {
+  let bytes = 0
+  const real = Uint8Array
+  const { slice } = real.prototype
+  const construct = (_: unknown, args: unknown[]) => {
+    const array: Uint8Array = Reflect.construct(real, args)
+    if (!(args[0] instanceof ArrayBuffer)) bytes += array.length
+    return array
+  }
+  globalThis.Uint8Array = new Proxy<typeof real>(real, { construct })
+  real.prototype.slice = function (this: Uint8Array, from, to) {
+    const copy = slice.call(this, from, to)
+    bytes += copy.length
+    return copy
+  }
+  try {
+    await work()
+    return bytes
+  } finally {
+    globalThis.Uint8Array = real
+    Reflect.deleteProperty(real.prototype, 'slice')
+  }
 }
 
 /** Leaves out the promises by which virtual time itself waits. */

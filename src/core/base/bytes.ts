@@ -95,6 +95,8 @@ export class ByteReader {
   }
 }
 
+const SPARE_BYTES = 256
+
 /** Writes forward into a buffer that grows; `take` gives a copy, so a writer can be reused. */
 export class ByteWriter {
   #bytes: Uint8Array
@@ -179,14 +181,16 @@ export class ByteWriter {
   }
 
   #grow(count: number): void {
-    const wanted = Math.max(this.#bytes.length * 2, this.#length + count)
+    // Without spare room, the few bytes behind a long value would double the buffer again.
+    const wanted = Math.max(this.#bytes.length * 2, this.#length + count + SPARE_BYTES)
     const larger = new Uint8Array(wanted)
     larger.set(this.#bytes.subarray(0, this.#length))
     this.#bytes = larger
   }
 }
 
-const BORROWED_BYTES_MAX = 16_384
+/** Holds a message with the largest shared value. Growing anew for each would cause full garbage collections. */
+const BORROWED_BYTES_MAX = 262_144
 let borrowed = new ByteWriter()
 
 /**

@@ -19,8 +19,8 @@ const SLOTS = 1 << SLOT_BITS
 /** 2³² over the golden ratio: keys that differ in few bits land far apart (Knuth, vol. 3 §6.4). */
 const SPREAD = 0x9e37_79b1
 const GENERATIONS = 2048
-/** A larger output buffer, as for a push/pull, is released after use. */
-const KEPT_OUTPUT_BYTES = 16_384
+/** Enough for a message with the largest shared value. A larger output buffer is released after use. */
+const KEPT_OUTPUT_BYTES = 131_072
 
 /**
  * The table (prefix code, byte) → code by open addressing, and the output. One instance is enough
@@ -179,13 +179,18 @@ export function deflateWithin(input: Uint8Array, lengthMax: number): Uint8Array 
  */
 export type InflateStatus = 'busy' | 'done' | 'broken' | 'bomb'
 
+/** The first output buffer is so many times its input, which saves growing it for repetitive JSON. */
+const GUESSED_RATIO = 8
+const GUESSED_BYTES_MAX = 65_536
+
 /**
  * Decompresses in steps. Each code stands for bytes that are already in the output. The table
  * stores their position and length, so the expansion is one forward copy.
  */
 export class Inflater {
   readonly #starts = new Uint32Array(CODE_MAX + 1)
-  readonly #lengths = new Uint32Array(CODE_MAX + 1)
+  /** Each code is at most one byte longer than an earlier one. */
+  readonly #lengths = new Uint16Array(CODE_MAX + 1)
   #input: Uint8Array = EMPTY
   #at = 0
   #to = 0
@@ -299,7 +304,8 @@ export class Inflater {
   }
 
   #grow(length: number): void {
-    const wanted = Math.max(this.#output.length * 2, this.#length + length, 4096)
+    const guessed = Math.min(GUESSED_RATIO * (this.#to - this.#at), GUESSED_BYTES_MAX)
+    const wanted = Math.max(this.#output.length * 2, this.#length + length, guessed, 4096)
     const larger = new Uint8Array(Math.min(wanted, Math.max(this.#lengthMax, 4096)))
     larger.set(this.#output.subarray(0, this.#length))
     this.#output = larger
