@@ -8,7 +8,6 @@ import { ghostsIn } from './detection.ts'
 export const RECORD_MS = 3000
 /** In a healthy network, lost copies of a key are replaced within this time. */
 export const REFILL_MS = 10_000
-const COPIES = 3
 /** Half of the time that members which start together wait for each other. */
 const GRANT_MS = 1000
 const GRANT_DELAYS = 30
@@ -59,42 +58,12 @@ export function firstGrantMs({ plan, slackMs }: World): number {
   return GRANT_MS + GRANT_DELAYS * plan.delayMs + 2 * slackMs
 }
 
-/** Whether members kept their keys and reached each other. Even a run that ignores its signal then keeps its key. */
+/** Whether members remained and reached each other. Even a run that ignores its signal then keeps its key. */
 export function isUndisturbed(world: World, fromMs: number, toMs: number): boolean {
-  if (mayForget(world, fromMs, toMs) || wasEmpty(world, fromMs, toMs)) return false
+  if (wasEmpty(world, fromMs, toMs)) return false
   if (isConnected(world, fromMs, toMs)) return true
   const [outage] = world.outagesIn(fromMs, toMs)
   return outage !== undefined && !world.plan.hasTinyLimits && hasDetour(world, outage, toMs)
-}
-
-/** Whether all members may have stopped in this period, or all with a copy of a row failed before it was replaced. */
-export function mayLoseRow(world: World, fromMs: number, toMs: number): boolean {
-  return (
-    mayForget(world, fromMs, toMs) ||
-    wasEmpty(world, fromMs, toMs) ||
-    mayLoseCopies(world, fromMs, toMs) ||
-    world.outagesIn(fromMs, toMs).some((outage) => hasLostAllVoters(world, outage))
-  )
-}
-
-/** Whether all voters from before a partition crashed during it. Two members have only two copies to lose. */
-function hasLostAllVoters(world: World, { kind, fromMs, toMs }: Outage): boolean {
-  if (kind !== 'partition') return false
-  return world.runs
-    .filter((run) => votes(run) && run.startMs < fromMs && run.stopMs >= fromMs)
-    .every(({ isKilled, stopMs }) => isKilled && stopMs <= toMs)
-}
-
-/** Whether as many processes crashed as a key has copies, while one outage may have kept them from being replaced. */
-function mayLoseCopies(world: World, fromMs: number, toMs: number): boolean {
-  return world.outagesIn(fromMs, toMs).some((outage) => {
-    const stops = stopsIn(
-      world,
-      Math.max(fromMs, outage.fromMs) - REFILL_MS,
-      outage.overMs + REFILL_MS,
-    )
-    return stops.filter((run) => run.isKilled && votes(run)).length >= COPIES
-  })
 }
 
 /** Whether the last voter ended in this period, so that no process could remember a key. */
@@ -103,16 +72,4 @@ export function wasEmpty(world: World, fromMs: number, toMs: number): boolean {
   const hasVoterAt = (atMs: number) =>
     voters.some(({ startMs, endMs }) => startMs <= atMs && endMs > atMs)
   return voters.some(({ endMs }) => endMs >= fromMs && endMs <= toMs && !hasVoterAt(endMs))
-}
-
-/** Whether all copies of a key may have been killed before they were replaced. */
-function mayForget(world: World, fromMs: number, toMs: number): boolean {
-  const kills = stopsIn(world, fromMs - REFILL_MS, toMs).filter(({ isKilled }) => isKilled)
-  return kills.some(({ stopMs }) => {
-    const recent = kills.filter((run) => run.stopMs <= stopMs && run.stopMs > stopMs - REFILL_MS)
-    const hasSurvivor = world.runs.some(
-      (run) => run.role !== 'worker' && run.startMs < stopMs - REFILL_MS && run.stopMs > stopMs,
-    )
-    return recent.length >= COPIES || !hasSurvivor
-  })
 }

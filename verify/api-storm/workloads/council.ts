@@ -108,15 +108,15 @@ export function mustExclude(world: World, quorum: Quorum, hold: Hold): boolean {
   // The key of a finished job depends only on what has happened since its end.
   const isOver = hold.untilMs < NEVER
   if (wasEmpty(world, isOver ? hold.untilMs : hold.fromMs, toMs)) return false
-  if (isOver && mayForget(world, hold.untilMs, toMs)) return false
+  if (isOver && mayForget(world, hold.run, hold.untilMs)) return false
   return !maySplit(world, quorum, hold.fromMs, toMs)
 }
 
 /** Whether a token must be below those of all later grants. Only the clocks outlast the loss of all seats. */
-export function mustBeOutgrown(world: World, quorum: Quorum, { fromMs }: Hold): boolean {
+export function mustBeOutgrown(world: World, quorum: Quorum, { fromMs, run }: Hold): boolean {
   const toMs = world.nowMs
   const hasSkew = world.plan.faults.some(({ kind }) => kind === 'clock')
-  if (hasSkew && (wasEmpty(world, fromMs, toMs) || mayForget(world, fromMs, toMs))) return false
+  if (hasSkew && (wasEmpty(world, fromMs, toMs) || mayForget(world, run, fromMs))) return false
   return !maySplit(world, quorum, fromMs, toMs)
 }
 
@@ -142,10 +142,11 @@ export function maySplit(world: World, quorum: Quorum, fromMs: number, toMs: num
 }
 
 /** A voter that starts in a partition does not learn of members that are suspected by then, and so declares none failed. */
-function hasNewcomer({ runs }: World, { fromMs, kind, toMs }: Outage, untilMs: number): boolean {
+function hasNewcomer({ runs }: World, outage: Outage, untilMs: number): boolean {
+  const { fromMs, toMs } = outage
   const isNew = (run: Run) =>
     votes(run) && run.startMs >= fromMs && run.startMs <= Math.min(toMs, untilMs)
-  return (kind === 'partition' || kind === 'halves') && runs.some(isNew)
+  return isPartition(outage) && runs.some(isNew)
 }
 
 /** Whether two sides of a split cannot both have so many members. */
@@ -160,22 +161,45 @@ function isCountSafe(world: World, quorum: Quorum, fromMs: number, toMs: number)
 }
 
 /**
- * Whether all seats that knew a finished key may have ended before it was copied. In a healthy network each seat knows
- * it. At first, and in an outage, only a quorum does, and a seat that leaves may reach no other.
+ * Whether half of the voters or more have ended together since `fromMs`, and so has the holder, as the guarantees of jobs
+ * and tokens say. In a healthy network each seat soon knows a key, so all must be killed. In an outage, a leave counts too.
  */
-function mayForget(world: World, fromMs: number, toMs: number): boolean {
-  const stops = stopsIn(world, fromMs - REFILL_MS, toMs).filter(votes)
+export function mayForget(world: World, holder: Run, fromMs: number): boolean {
+  const stops = stopsIn(world, fromMs - REFILL_MS, world.nowMs).filter(votes)
   return stops.some(({ stopMs }) => {
-    const [outage] = world.outagesIn(stopMs - REFILL_MS, stopMs + REFILL_MS)
-    const isWhole = outage === undefined && hasCouncil(world, stopMs - REFILL_MS, stopMs - 1)
-    const silentMs = unaccountedIn(world, stopMs, stopMs)[0]?.stopMs ?? NEVER
-    const sinceMs =
-      Math.min(stopMs, outage?.fromMs ?? NEVER, isWhole ? NEVER : silentMs) - REFILL_MS
-    const lost = stopsIn(world, sinceMs, stopMs).filter(
-      (run) => votes(run) && (run.isKilled || outage !== undefined),
-    )
+    if (holder.stopMs > Math.min(stopMs + REFILL_MS, world.nowMs)) return false
+    const isHealthy = world.isHealthy(stopMs - REFILL_MS, stopMs + REFILL_MS)
+    const lost = endedWith(world, stopMs).filter(({ isKilled }) => isKilled || !isHealthy)
     const seats = seatsMinAt(world, Math.min(stopMs, ...lost.map((run) => run.stopMs)))
-    const isCopied = outage === undefined && stopMs > fromMs + RECORD_MS
+    const isCopied = isHealthy && stopMs > fromMs + RECORD_MS
     return lost.length >= Math.max(1, isCopied ? seats : seats / 2)
   })
 }
+
+/** Whether all voters may have failed within 10 s, or during one partition. No storm of histories has a stored copy. */
+export function mayLoseHistory(world: World, fromMs: number, toMs: number): boolean {
+  const isKilledVoter = (run: Run) => run.isKilled && votes(run)
+  const mayBeAll = (sinceMs: number, untilMs: number) => {
+    const killed = stopsIn(world, sinceMs, untilMs).filter(isKilledVoter)
+    const firstMs = Math.min(...killed.map(({ stopMs }) => stopMs))
+    const hasSurvivor = world.runs.some(
+      (run) => votes(run) && run.startMs < sinceMs && run.stopMs > untilMs,
+    )
+    if (killed.length === 0 || !hasSurvivor) return killed.length > 0
+    return killed.length >= Math.max(SPREAD_SEATS, seatsMinAt(world, firstMs))
+  }
+  const kills = stopsIn(world, fromMs - REFILL_MS, toMs).filter(isKilledVoter)
+  const partitions = world.outagesIn(fromMs, toMs).filter(isPartition)
+  return (
+    wasEmpty(world, fromMs, toMs) ||
+    kills.some(({ stopMs }) => mayBeAll(stopMs - REFILL_MS, stopMs)) ||
+    partitions.some((one) => mayBeAll(one.fromMs, one.overMs))
+  )
+}
+
+/** The voters that ended at this time, or so shortly before that their seats may not have been filled. */
+function endedWith(world: World, atMs: number): readonly Run[] {
+  return stopsIn(world, atMs - REFILL_MS, atMs).filter(votes)
+}
+
+const isPartition = ({ kind }: Outage) => kind === 'partition' || kind === 'halves'

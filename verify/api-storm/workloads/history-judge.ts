@@ -7,8 +7,8 @@
 import type { JobHistory, JobRun } from 'hearsay/once'
 import { isShort } from '../outages.ts'
 import { type Call, causeOf, NEVER, ORIGIN_MS, type Run, votes, type World } from '../world.ts'
-import { mayLoseRow, RECORD_MS } from './conditions.ts'
-import { endsInSilence, hasCouncil } from './council.ts'
+import { RECORD_MS } from './conditions.ts'
+import { endsInSilence, hasCouncil, mayLoseHistory } from './council.ts'
 import { ghostsIn } from './detection.ts'
 
 type Result = JobRun['result']
@@ -268,7 +268,7 @@ function mayLoseRecord(world: World, fromMs: number, toMs: number): boolean {
       return side.length >= COPIES && side.every(({ stopMs }) => stopMs <= outage.overMs)
     })
   })
-  return hasLostSide || mayLoseRow(world, fromMs, toMs)
+  return hasLostSide || mayLoseHistory(world, fromMs, toMs)
 }
 
 function hasJumped({ jumpsMs }: Run, fromMs: number, toMs: number): boolean {

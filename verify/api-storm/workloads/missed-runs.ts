@@ -4,8 +4,8 @@
 import { runOnce, type ScheduledRun } from 'hearsay/once'
 import { pick } from '../plan.ts'
 import { type MakeWorkload, NEVER, ORIGIN_MS, type Run, serves, type World } from '../world.ts'
-import { mayLoseRow, RECORD_MS } from './conditions.ts'
-import { hasCouncil, maySplit } from './council.ts'
+import { RECORD_MS } from './conditions.ts'
+import { hasCouncil, mayLoseHistory, maySplit } from './council.ts'
 
 const JOBS = 8
 /** The scheduler leaves out a tick that is later, as node-cron does. */
@@ -145,7 +145,7 @@ function mustRemember(world: World, { run, atMs }: Start, toMs: number): boolean
   return (
     run.exitMs > reportedMs &&
     world.isHealthy(atMs, reportedMs) &&
-    !mayLoseRow(world, atMs, toMs) &&
+    !mayLoseHistory(world, atMs, toMs) &&
     !maySplit(world, undefined, atMs, toMs)
   )
 }

@@ -5,6 +5,7 @@ import { runOnce } from 'hearsay/once'
 import { pick } from '../plan.ts'
 import { type MakeWorkload, NEVER, type Run, type World } from '../world.ts'
 import { isCalm, isUndisturbed } from './conditions.ts'
+import { mayForget } from './council.ts'
 
 const JOBS = 4
 /** Jobs that end during the leave, soon after it, and after the whole deployment. */
@@ -103,6 +104,7 @@ function checkJob(world: World, { name, runs, takeOver, workMs }: Job): void {
   const fromMs = runs[0]?.fromMs ?? 0
   // These runs go on after the signal of a leave, so an outage may take their keys.
   if (!isUndisturbed(world, fromMs, world.nowMs)) return
+  if (runs.some(({ run }) => mayForget(world, run, fromMs))) return
   const moment = { what: `${name} with takeOver ${takeOver}`, atMs: fromMs }
   const text = `runs on ${runs.map(({ run, fromMs }) => `${run.id} at ${Math.round(fromMs)} ms`).join(', ')} for ${workMs} ms`
   // A process that is killed just as it finishes cannot report that.
