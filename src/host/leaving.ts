@@ -246,13 +246,13 @@ function report(leaving: Leaving): Leftover | undefined {
  * The error if data ends with the node. Handlers, requests, jobs and messages with receipts have their own callers
  * and successors, and a majority of the voters has the keys of jobs. A subscriber that lacks what others have gets a gap.
  */
-function lossOf(leaving: Leaving, { writes = 0 }: Unfinished): Error | undefined {
+function lossOf(leaving: Leaving, { rateLimitCounts, writes = 0 }: Unfinished): Error | undefined {
   const messages = leaving.messenger.topics.unconfirmed
   const events = leaving.broadcasting.unconfirmed + leaving.machine.unsent
   const lost = Object.entries({ writes, events, messages }).flatMap(([what, count]) =>
     count > 0 ? `${what}: ${count}` : [],
   )
-  if (leaving.coordination.counts.isUnconfirmed) lost.push('counts of rate limits')
+  if (rateLimitCounts !== undefined) lost.push('counts of rate limits')
   if (lost.length === 0) return undefined
   return unconfirmed(
     `leave: this node has closed with work that no member has confirmed (${lost.join(', ')}); look for a blocked or unreachable member, or raise leaveTimeoutMs`,

@@ -51,13 +51,13 @@ const RARE_REQUESTS = {
   'hearsay:founded': '',
   'hearsay:current-until': '',
   'hearsay:store-stand-in': '',
+  'hearsay:store-outvoted': '',
   'hearsay:blocks': '',
   'hearsay:subscribes': 'narrow',
   'hearsay:subscribed': '',
   'hearsay:topic-hints': 'gone',
   'hearsay:counts': ofCounts('recall', { keys: [['client', 1000]] }),
   'hearsay:counts-detour': { to: 'gone', text: JSON.stringify(ofCounts('grant', {})) },
-  'hearsay:limit-rows': '',
 }
 
 /** The steps of a change of the term, which a steady cluster takes only at its start. */

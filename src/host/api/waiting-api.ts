@@ -22,10 +22,12 @@ export interface Unfinished {
   readonly messages: number
   /** Events that were not sent, or whose payload no remaining member has confirmed. */
   readonly events: number
-  /** Jobs, singletons and critical sections that had not stopped. Absent if they and `tables` were done. */
+  /** Jobs, singletons and critical sections that had not stopped. Absent if there are none. */
   readonly jobs?: number
-  /** Tables with rows that no remaining member has confirmed: one for the keys of jobs, one for the counts of rate limits. */
-  readonly tables?: number
+  /** Present if no remaining member has confirmed what this node knew of jobs and locks. */
+  readonly hasJobKeys?: true
+  /** Counts of rate limits that no remaining member has confirmed. Absent if there are none. */
+  readonly rateLimitCounts?: number
   /** Writes of shared values that no remaining member has confirmed. Absent if there are none. */
   readonly writes?: number
 }

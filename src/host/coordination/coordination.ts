@@ -266,13 +266,14 @@ export class Coordination implements Part {
     return this.leases.size + this.leases.endingClaims === 0 && this.#trustee.isIdle
   }
 
-  /** The work that is not finished; undefined if there is none. */
-  unfinished(): Pick<Unfinished, 'jobs' | 'tables'> | undefined {
-    const [jobs, tables] = [
-      this.leases.size,
-      Number(this.counts.isUnconfirmed) + Number(this.#hasUnplacedKeys),
-    ]
-    return jobs + tables > 0 ? { jobs, tables } : undefined
+  /** The work that is not finished. A field is absent if there is none of its kind. */
+  unfinished(): Pick<Unfinished, 'jobs' | 'hasJobKeys' | 'rateLimitCounts'> {
+    const [jobs, rateLimitCounts] = [this.leases.size, this.counts.unconfirmed]
+    return {
+      ...(jobs > 0 && { jobs }),
+      ...(this.#hasUnplacedKeys && { hasJobKeys: true }),
+      ...(rateLimitCounts > 0 && { rateLimitCounts }),
+    }
   }
 
   close(error: Error): void {

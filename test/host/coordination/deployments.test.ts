@@ -73,7 +73,7 @@ test('a leave reports a job that goes on, and keys that no member took', async (
   cluster.block('tcp', ['n2'])
   const reports: unknown[] = []
   await cluster.complete(node.leave({ onUnfinished: (work) => reports.push(work) }))
-  expect(reports).toMatchObject([{ jobs: 1, tables: 1 }])
+  expect(reports).toMatchObject([{ jobs: 1, hasJobKeys: true }])
 })
 
 test('members that all leave at once have nothing to wait for', async () => {

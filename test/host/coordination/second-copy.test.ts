@@ -162,6 +162,27 @@ test('a hit that reaches a blocked owner also by a detour counts once', async ()
   expect([await hitAll(cluster, 'n1'), await hitAll(cluster, 'n2')]).toEqual([[1], [2]])
 })
 
+test('a hit whose answer finds no room in the queue of its owner counts once', async () => {
+  const options = { logger: false as const, limits: { waitingMessages: 8 } }
+  await using cluster = await settled({ nodes: 2, delayMs: 20, options })
+  for (const name of cluster.names) storeOn(cluster, name)
+  await cluster.run(3000)
+  const stores = cluster.names.map((name) => storeOn(cluster, name))
+  const hits: Promise<{ totalHits: number }>[] = []
+  // Each round has its own requests, and each member has its queue full of those when it must answer.
+  for (let round = 0; round < 10; round++) {
+    for (const store of stores) hits.push(...KEYS.slice(0, 8).map((key) => store.increment(key)))
+    await cluster.run(1)
+  }
+  const counts = (await cluster.complete(Promise.all(hits))).map(({ totalHits }) => totalHits)
+  expect(counts.filter((count) => count <= 5)).toHaveLength(8 * 5)
+  await cluster.run(3000)
+  const reads = KEYS.slice(0, 8).map(
+    async (key) => (await storeOn(cluster, 'n1').get(key)).totalHits,
+  )
+  expect(await cluster.complete(Promise.all(reads))).toEqual(Array(8).fill(20))
+})
+
 test('a detour that fails logs no error', async () => {
   const warnings: string[] = []
   const logger = { ...loggerTo(warnings), error: loggerTo(warnings).warn }

@@ -121,6 +121,19 @@ test('a leave rejects if no member has taken its counts of rate limits', async (
   await expect(cluster.complete(leave)).rejects.toThrow('counts of rate limits')
 })
 
+test('a leave reports how many counts of rate limits no member has taken', async () => {
+  await using cluster = await simCluster({ nodes: 2, options: { logger: false } })
+  const [store] = cluster.nodes.map((node) => expressStore(node, 'api'))
+  store?.init({ windowMs: 60_000 })
+  await cluster.run(1000)
+  cluster.freeze('n2', 20_000)
+  await cluster.complete(Promise.all(['a', 'b', 'c', 'd'].map((key) => store?.increment(key))))
+  const reports: unknown[] = []
+  const onUnfinished = (work: unknown) => reports.push(work)
+  await cluster.complete(cluster.node('n1').leave({ timeoutMs: 1000, onUnfinished }))
+  expect(reports).toMatchObject([{ rateLimitCounts: 4 }])
+})
+
 test('a leave beside a blocked subscriber resolves if another one has the message', async () => {
   await using cluster = await simCluster({ nodes: 3, options: { logger: false } })
   const topicOf = (name: string) => cluster.node(name).topic('t', { receipts: false })

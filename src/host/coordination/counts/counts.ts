@@ -332,7 +332,7 @@ export class Counts {
   // ---- messages ---------------------------------------------------------------------------
 
   #serve(): void {
-    const [courier, { clock, onRequest, processId }] = [this.#courier, this.#host]
+    const [courier, { clock }] = [this.#courier, this.#host]
     const held = (event: Promise<unknown> | undefined) =>
       waitAtMost(clock, { timeoutMs: event === undefined ? 0 : HOLD_MS }, event)
     courier.handle('changes', (from, body) => {
@@ -359,13 +359,13 @@ export class Counts {
       const copies = this.#transfers.flushKeys(entries.map(([key]) => textOf(key)))
       return { isOpen: (await held(Promise.all([...closing, copies]).then(() => true))) !== true }
     })
-    // A member of 0.11 would wait for this node until its leave fails. With this answer it counts apart, and stores its counts.
-    onRequest('hearsay:limit-rows', () => ({ processId, isLeaving: true }))
   }
 
   /** What a member may not know yet: the other owners, and the holders that may have passed hits of its new counts. */
   #news() {
-    const others = this.#keepers.fewOwners().map((name) => this.#keepers.statusOf(name))
+    // An owner that is in no member table must not go from one member to the next, or its counts would move without end.
+    const listed = this.#keepers.fewOwners().filter((name) => this.#host.roster.names.has(name))
+    const others = listed.map((name) => this.#keepers.statusOf(name))
     return { others, holders: this.#recalls.grantees() }
   }
 
@@ -409,7 +409,7 @@ export class Counts {
   //
   // `leave()` waits until `isHandedOver`, or until its time limit. Each count then has one of three outcomes:
   // - At least one keeper has it, and passes it on to the others.
-  // - Its keepers have not answered. `isUnconfirmed` holds, and `leave()` reports unfinished work.
+  // - Its keepers have not answered. It is `unconfirmed`, and `leave()` reports unfinished work.
   // - No member that could keep it stays. Only the storage has it then.
 
   /** Stores the last changes, and begins to send all counts to members that stay. */
@@ -433,12 +433,12 @@ export class Counts {
     return this.#keepers.placement.size > 0 || !awaitsAnswers || this.#table.keys().length === 0
   }
 
-  get isUnconfirmed(): boolean {
+  get unconfirmed(): number {
     const isOwed = (key: string) => {
       const row = this.#table.get(key)
       return row !== undefined && !this.#transfers.isTaken(row)
     }
-    return !this.#isPlaced && this.#table.keys().some(isOwed)
+    return this.#isPlaced ? 0 : this.#table.keys().filter(isOwed).length
   }
 
   close(error: Error): void {

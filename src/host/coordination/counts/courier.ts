@@ -233,7 +233,7 @@ export class Courier {
       return this.#giveUp(to)
     }
     if (letter.running > 0 || (!letter.hasDetour && this.#detour(letter))) return
-    const isBroken = (!via && reasonOf(error) === 'failed') || letter.attempts >= ATTEMPTS_MAX
+    const isBroken = (!via && hasThrown(error)) || letter.attempts >= ATTEMPTS_MAX
     if (isBroken || isSilent(to) || host.roster.isGone(to)) return this.#passOver(to)
     letter.hasDetour = false
     void pause(host.clock, RETRY_MS).then(() => {
@@ -286,6 +286,12 @@ export class Courier {
     for (const letter of letters) letter.state = 'given-up'
     for (const letter of letters) letter.onSilence()
   }
+}
+
+/** A member whose answer has found no room in its queue works, and gives the same answer to the next attempt. */
+function hasThrown(error: unknown): boolean {
+  if (reasonOf(error) !== 'failed') return false
+  return (error as { cause?: { code?: unknown } }).cause?.code !== 'HEARSAY_QUEUE_FULL'
 }
 
 const newPeer = (): Peer => ({ open: new Set(), sinceMs: 0 })

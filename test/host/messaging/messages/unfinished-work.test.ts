@@ -29,7 +29,7 @@ test('a request of the application to that member is reported', async () => {
 })
 
 test('the keys of jobs are reported if only that member could have taken them', async () => {
-  expect(await leaveBesideBlockedNewcomer(1)).toMatchObject([{ tables: 1, requests: 0 }])
+  expect(await leaveBesideBlockedNewcomer(1)).toMatchObject([{ hasJobKeys: true, requests: 0 }])
 })
 
 test('keys that one member has taken are not reported, and reach the newcomers that blocked', async () => {
