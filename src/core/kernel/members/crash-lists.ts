@@ -48,12 +48,14 @@ function list(parts: Parts, member: Member, { from, incarnation }: CrashReport):
 
 /** Queues the list in place of its shorter form. */
 export function gossipList(parts: Parts): void {
-  const { config, crashFlood, now, outbox } = parts
+  const { config, crashFlood, members, now, outbox } = parts
   const payload = encodeWitnessMessage({ kind: 'list', crashes: [...crashFlood.listed.values()] })
   if (crashFlood.rumor !== undefined) outbox.membership.remove(crashFlood.rumor)
   const message = encodeMessage({ kind: 'user', payload })
   crashFlood.rumor = outbox.membership.add(message, { exclusive: true })
   scheduleNews(parts, 'calm', 'tick')
-  // Tables differ until the slowest member has reached its verdicts.
+  // Tables differ until the slowest member has reached its verdicts. But a leaf that has lost its neighbours
+  // gets the news only by a comparison.
+  if (members.innerCount < members.livingCount) return
   postponeComparison(parts, now + config.probeIntervalMs + 2 * refutationMs(parts))
 }
