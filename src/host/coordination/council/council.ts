@@ -78,7 +78,10 @@ export class Council {
     this.#releases = new ReleaseCheck({
       ...{ clock, selfName },
       ask: (name) => envoy.ask(name, { op: 'poll' }),
-      onChange: () => this.#changed(),
+      onChange: () => {
+        envoy.forgetCopies()
+        this.#changed()
+      },
     })
     const witness = new Witness({
       ...{ host, store, label: config.label, standing: acceptor },

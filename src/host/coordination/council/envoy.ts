@@ -158,6 +158,11 @@ export class Envoy {
     return true
   }
 
+  /** Makes each next copy a whole one. */
+  forgetCopies(): void {
+    this.#cursorsByName.clear()
+  }
+
   /** Forgets a member that has failed or left. If it returns, its next copy is a whole one. */
   forget(name: string): void {
     this.unanswered.delete(name)

@@ -18,7 +18,7 @@ export type Reach = 'quorum' | 'some' | 'none'
 export interface RecordExchangeParts {
   readonly host: Pick<CoordinationHost, 'paths'>
   readonly client: Pick<VoterClient, 'send'>
-  readonly council: Pick<Council, 'doubt' | 'seatsFor' | 'term'>
+  readonly council: Pick<Council, 'doubt' | 'isMixed' | 'seatsFor' | 'term'>
   /** Resolves after this time, or when the node stops. */
   readonly pause: (ms: Millis) => Promise<unknown>
 }
@@ -33,8 +33,7 @@ export class RecordExchange {
 
   /** Sends the record to the seats, and wants no answer. */
   tell(job: string): void {
-    const { client, council } = this.#parts
-    for (const seat of council.seatsFor(job)) client.send(seat, { job })
+    for (const seat of this.#seatsFor(job)) this.#parts.client.send(seat, { job })
   }
 
   /** Repeats rounds until a quorum has answered. Resolves with false if the record is no longer wanted before that. */
@@ -49,16 +48,22 @@ export class RecordExchange {
   /** Awaits each seat that is not late. The first seat of a pair is a quorum alone, and the job may end its process. */
   async round(job: string): Promise<Reach> {
     const { council } = this.#parts
-    const reach = await this.#ask(council.seatsFor(job), { job })
+    const reach = await this.#ask(this.#seatsFor(job), { job })
     if (reach !== 'quorum') council.doubt()
     return reach
   }
 
   /** Fetches the records with open runs from one seat. The seats take turns, since each may have missed a run. */
   async poll(): Promise<void> {
-    const seats = this.#parts.council.seatsFor('')
+    const seats = this.#seatsFor('')
     const at = this.#polls++ % Math.max(1, seats.length)
     await this.#ask(seats.slice(at, at + 1), { openRuns: true })
+  }
+
+  /** Jobs pause beside another release. */
+  #seatsFor(job: string): readonly string[] {
+    const { council } = this.#parts
+    return council.isMixed ? [] : council.seatsFor(job)
   }
 
   #ask(seats: readonly string[], request: ClaimRequest): Promise<Reach> {

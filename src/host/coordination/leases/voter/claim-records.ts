@@ -14,6 +14,8 @@ export interface ClaimRecordsParts {
   readonly host: CoordinationHost
   readonly claims: Claims
   readonly jobs: JobRows
+  /** Jobs pause beside another release, and so do the copies of their records. */
+  readonly isMixed: () => boolean
   readonly runs: Runs
   readonly traces: Traces
   readonly unreported: UnreportedRuns
@@ -40,8 +42,8 @@ export class ClaimRecords implements Records {
   page(since: number): Page {
     const nowMs = this.#parts.host.clock.now()
     const { claims } = this.#parts.claims.changes(since, PAGE_ROWS_MAX, nowMs)
-    const { jobs, traces } = this.#parts
-    const changed = [...claims, ...traces.changes(since), ...jobs.changes(since)]
+    const { isMixed, jobs, traces } = this.#parts
+    const changed = [...claims, ...traces.changes(since), ...(isMixed() ? [] : jobs.changes(since))]
       .sort((one, other) => one.version - other.version)
       .slice(0, PAGE_ROWS_MAX)
     const rows = changed.map((row) => {
