@@ -40,12 +40,12 @@ test('2,000 of 10,000 members that crash together fail within a second', () => {
   expect(rig.core.size).toBe(8000)
 })
 
-test('among 1,500 reports, a member that answers stays alive, and other pings are still sent', () => {
+test('among 1,500 reports, a member that refutes stays alive, and other pings are still sent', () => {
   const rig = among(2000)
   for (const n of range(100, 1500)) rig.packet(SEED, report(n))
-  const pings = rig.sent(rig.packet(SEED, report(1700))).map(({ message }) => message)
-  const seqNo = pings.find((message) => message.kind === 'ping')?.seqNo ?? 0
-  rig.packet(peerAddress(1700), { kind: 'ack', seqNo, payload: new Uint8Array(0) })
+  rig.packet(SEED, report(1700))
+  rig.run(200)
+  rig.packet(SEED, aliveOf('m1700', peerAddress(1700), { meta, incarnation: 2 }))
   const asked = { seqNo: 1, node: 'm3', target: peerAddress(3).ip, port: 7946, nack: true }
   const source = { sourceAddr: SEED.ip, sourcePort: 7946, sourceNode: 'm2' }
   const relayed = rig.sent(rig.packet(SEED, { kind: 'indirectPing', ...asked, ...source }))
