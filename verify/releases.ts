@@ -5,6 +5,7 @@
 import { readFlags } from '../bench/support/flags.ts'
 import { drawApplication } from './estimates/application.ts'
 import { goodAnswers, ORDERS } from './estimates/play.ts'
+import { withoutExpected } from './releases/expected.ts'
 import { Figures, findWorse } from './releases/figures.ts'
 import { LAST_RELEASE } from './releases/last-release.ts'
 import { type Library, loadLibrary } from './releases/library.ts'
@@ -20,7 +21,8 @@ const seeds = flags.integer('seeds', flags.has('seed') ? 1 : 56)
 const [before, now] = [await loadLibrary('last release'), await loadLibrary('today')]
 let breaks = 0
 for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
-  await compare(drawScenario(seed), playScenario)
+  const scenario = drawScenario(seed)
+  await compare(scenario, async (...run) => withoutExpected(scenario, await playScenario(...run)))
   await compare(drawApplication(seed), playOrders)
 }
 console.log(`behaviour against ${LAST_RELEASE.version}: ${breaks} of ${2 * seeds} runs are worse`)
