@@ -197,6 +197,8 @@ export class Council {
     return this.#releases.others.size > 0
   }
 
+  readonly hasOwnRelease = (name: string): boolean => !this.#releases.others.has(name)
+
   get #checksReleases(): boolean {
     return this.isSeat || this.#parts.host.roster.isFew
   }

@@ -18,7 +18,7 @@ export type Reach = 'quorum' | 'some' | 'none'
 export interface RecordExchangeParts {
   readonly host: Pick<CoordinationHost, 'paths'>
   readonly client: Pick<VoterClient, 'send'>
-  readonly council: Pick<Council, 'doubt' | 'isMixed' | 'seatsFor' | 'term'>
+  readonly council: Pick<Council, 'doubt' | 'hasOwnRelease' | 'seatsFor' | 'term'>
   /** Resolves after this time, or when the node stops. */
   readonly pause: (ms: Millis) => Promise<unknown>
 }
@@ -60,10 +60,10 @@ export class RecordExchange {
     await this.#ask(seats.slice(at, at + 1), { openRuns: true })
   }
 
-  /** Jobs pause beside another release. */
+  /** Another release may keep its records in another form. */
   #seatsFor(job: string): readonly string[] {
     const { council } = this.#parts
-    return council.isMixed ? [] : council.seatsFor(job)
+    return council.seatsFor(job).filter(council.hasOwnRelease)
   }
 
   #ask(seats: readonly string[], request: ClaimRequest): Promise<Reach> {
