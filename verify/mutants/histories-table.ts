@@ -49,7 +49,7 @@ const rows: readonly Row[] = [
     defect: 'copies no history to the seats of a new term',
     faults: [['roll', 10_000, 4000]],
     file: 'host/coordination/leases/voter/claim-records.ts',
-    find: ', ...jobs.changes(since)]',
+    find: ', ...(isMixed() ? [] : jobs.changes(since))]',
     replace: ']',
   },
   {
