@@ -116,7 +116,7 @@ export const PLANTS: readonly Plant[] = [
     name: 'records-stay-behind',
     scene: 'leave-with-jobs',
     file: 'host/coordination/leases/voter/claim-records.ts',
-    find: ', ...jobs.changes(since)]',
+    find: ', ...(isMixed() ? [] : jobs.changes(since))]',
     replace: ']',
   },
   {
