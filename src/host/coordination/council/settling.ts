@@ -1,11 +1,13 @@
 // Keeps a node with a store from being ready while the first seat still adapts the council to it. A deployment may remove
 // the old network as soon as its successor is ready, and the store breaks only the tie of a term that has both.
 
-import { pause, waitAtMost } from '../../base/async/waiting.ts'
+import { SteppedWait } from '../../base/async/stepped-wait.ts'
+import { pause } from '../../base/async/waiting.ts'
 import type { ReviewParts } from './review.ts'
 
 /** The change takes a few round trips, and two calls of the store. */
 const WITHIN_MS = 3000
+const STEP_MS = 250
 const AGAIN_MS = 10
 
 type SettlingParts = Pick<ReviewParts, 'acceptor' | 'envoy' | 'host' | 'witness'>
@@ -13,9 +15,12 @@ type SettlingParts = Pick<ReviewParts, 'acceptor' | 'envoy' | 'host' | 'witness'
 export async function awaitSettled(parts: SettlingParts): Promise<void> {
   const { clock, roster } = parts.host
   if (!parts.witness.hasStore || !roster.isFew || roster.isLeafAmongOthers) return
-  const untilMs = clock.now() + WITHIN_MS
-  const isOn = () => clock.now() < untilMs
-  await waitAtMost(clock, { timeoutMs: WITHIN_MS }, askFirstSeat(parts, isOn))
+  const over = Promise.withResolvers<void>()
+  const onStep = () => wait.isRunning || over.resolve()
+  const wait: SteppedWait = new SteppedWait(clock, { stepMs: STEP_MS, onStep })
+  wait.begin(WITHIN_MS)
+  await Promise.race([over.promise, askFirstSeat(parts, () => wait.isRunning)])
+  wait.stop()
 }
 
 /** A node that knows no term learns one from any member. */

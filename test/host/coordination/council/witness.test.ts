@@ -1,6 +1,7 @@
 // The store as the witness of two or four voters, among whole nodes.
 
-import { describe, expect, test } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { Council } from '../../../../src/host/coordination/council/council.ts'
 import type { StateStore } from '../../../../src/index.ts'
 import { type SimCluster, virtualStore } from '../../../../src/testing/index.ts'
 import { type Run, recordedJob, seatsOf } from '../rig.ts'
@@ -211,4 +212,20 @@ describe('on an ordinary day', () => {
       await cluster.run(500)
     }
   })
+})
+
+test('a replica that blocks while it starts still has its seat when it is ready', async () => {
+  await using rig = await besideStore(1)
+  const { cluster } = rig
+  await cluster.run(100_000)
+  const { settled } = Council.prototype
+  const spy = vi.spyOn(Council.prototype, 'settled').mockImplementation(function (this: Council) {
+    const settling = settled.call(this)
+    cluster.freeze('new', 3100)
+    return settling
+  })
+  onTestFinished(() => spy.mockRestore())
+  await cluster.add('new')
+  cluster.crash('n1')
+  expect(await lockMs(cluster, 'new')).toBeLessThan(5000)
 })
