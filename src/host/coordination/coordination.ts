@@ -348,15 +348,7 @@ function makeLeases(host: CoordinationHost, parts: CoordinationParts) {
   const traces = new Traces(host.clock, host.processId, () => ++claims.version)
   const unreported = new UnreportedRuns({ host, claims, traces })
   const jobs = new JobRecords(host, () => ++claims.version)
-  const records = new ClaimRecords({
-    isMixed: (): boolean => council.isMixed,
-    host,
-    claims,
-    jobs,
-    runs,
-    traces,
-    unreported,
-  })
+  const records = new ClaimRecords({ host, claims, jobs, runs, traces, unreported })
   const onColdStart = () => parts.rows.resumeAfterFullStop()
   const onMerge = () => announceMerge(parts.commands)
   const council = new Council({ ...parts, onColdStart, onMerge, host, attendance, records, tokens })

@@ -4,9 +4,11 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { Coordination } from '../../../src/host/coordination/coordination.ts'
 import { ReleaseCheck } from '../../../src/host/coordination/council/release-check.ts'
+import { ClaimRecords } from '../../../src/host/coordination/leases/voter/claim-records.ts'
 import { activityOf } from '../../../src/host/reports/activity/activity.ts'
 import { type SimCluster, simCluster } from '../../../src/testing/index.ts'
 import { loggerTo, type Run, recordedJob, seatsOf } from './rig.ts'
+import { scheduledRig } from './schedules/rig.ts'
 
 const CAUSE = /old1.* runs another release of hearsay.*complete the upgrade/
 const DAY_MS = 86_400_000
@@ -167,4 +169,16 @@ test('an old member with full tags shows its release by its answer', async () =>
   await expect(lockAt(cluster, 'n1')).rejects.toThrow(CAUSE)
   await cluster.complete(cluster.node('old1').leave())
   expect(await lockAt(cluster, 'n1')).toBeGreaterThan(0)
+})
+
+test('the copies of the council keep job records out of the rows that each release reads', async () => {
+  const page = vi.spyOn(ClaimRecords.prototype, 'page')
+  onTestFinished(() => page.mockRestore())
+  const { deploy, read, tick } = await scheduledRig({ nodes: 2 })
+  await tick(1)
+  await deploy('leave')
+  const rows = page.mock.results.flatMap(({ value }) => value.rows)
+  expect(rows).toContainEqual(expect.objectContaining({ isDone: true }))
+  expect(rows.filter((row) => !('key' in row || 'trace' in row))).toEqual([])
+  expect((await read())?.lastSuccess).toBeDefined()
 })

@@ -78,10 +78,7 @@ export class Council {
     this.#releases = new ReleaseCheck({
       ...{ clock, selfName },
       ask: (name) => envoy.ask(name, { op: 'poll' }),
-      onChange: () => {
-        envoy.forgetCopies()
-        this.#changed()
-      },
+      onChange: () => this.#changed(),
     })
     const witness = new Witness({
       ...{ host, store, label: config.label, standing: acceptor },
@@ -197,7 +194,11 @@ export class Council {
     return this.#releases.others.size > 0
   }
 
-  readonly hasOwnRelease = (name: string): boolean => !this.#releases.others.has(name)
+  /** False also while this node is still asking the member for its release. */
+  readonly hasOwnRelease = (name: string): boolean => {
+    const { others, unchecked } = this.#releases
+    return !others.has(name) && !(this.#checksReleases && unchecked.has(name))
+  }
 
   get #checksReleases(): boolean {
     return this.isSeat || this.#parts.host.roster.isFew

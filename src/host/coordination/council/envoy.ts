@@ -12,6 +12,7 @@ import {
   PAGE_ROWS_MAX,
   type Page,
   type Question,
+  type Rows,
   readAnswer,
 } from './messages.ts'
 import type { Seat } from './term.ts'
@@ -29,7 +30,7 @@ export interface Records {
   readonly isEmpty: boolean
   page(since: number): Page
   /** Throws if a row is wrong. */
-  merge(rows: readonly unknown[]): void
+  merge(rows: Rows): void
 }
 
 /** A claim that changes moves to the end of the table. So a copy is `whole` only up to a page that was not full. */
@@ -138,7 +139,7 @@ export class Envoy {
     while (name !== host.selfName && pulled.whole < version) {
       const answer = await this.ask(name, { op: 'pull', since: pulled.next })
       if (answer?.process !== process || answer.page === undefined) return false
-      records.merge(answer.page.rows)
+      records.merge(answer.page)
       advance(pulled, answer.page)
       if (answer.page.rows.length < PAGE_ROWS_MAX) return pulled.whole >= version
     }
@@ -151,16 +152,11 @@ export class Envoy {
     const [{ pushed }, { version }] = [this.#cursorsOf(name, process), records]
     while (name !== host.selfName && pushed.whole < version) {
       const page = records.page(pushed.next)
-      const answer = await this.ask(name, { op: 'push', rows: page.rows })
+      const answer = await this.ask(name, { op: 'push', rows: page.rows, jobs: page.jobs })
       if (answer?.process !== process) return false
       advance(pushed, page)
     }
     return true
-  }
-
-  /** Makes each next copy a whole one. */
-  forgetCopies(): void {
-    this.#cursorsByName.clear()
   }
 
   /** Forgets a member that has failed or left. If it returns, its next copy is a whole one. */

@@ -9,6 +9,8 @@ import { epochOf, SEATS_MAX, type Seat, type Term, type Win, withWireForm } from
 export const COUNCIL_REQUEST = 'hearsay:council'
 /** The most claims in one message. */
 export const PAGE_ROWS_MAX = 2000
+/** More records of jobs than a member keeps. */
+const JOB_ROWS_MAX = 20_000
 /** The most silent members that one answer names. */
 export const ABSENT_MAX = 32
 
@@ -19,7 +21,7 @@ export type Question =
   | { readonly op: 'read'; readonly process: string }
   | { readonly op: 'promise'; readonly id: string }
   | { readonly op: 'pull'; readonly since: number }
-  | { readonly op: 'push'; readonly rows: readonly unknown[] }
+  | ({ readonly op: 'push' } & Rows)
   | { readonly op: 'accept'; readonly next: Term; readonly token: number }
 
 export interface Absentee {
@@ -27,9 +29,14 @@ export interface Absentee {
   readonly address: string
 }
 
-/** The claims that have changed after a version of a table, up to `version`. */
-export interface Page {
+/** Every release reads the claims in `rows`. One that does not know the records of `jobs` skips that field. */
+export interface Rows {
   readonly rows: readonly unknown[]
+  readonly jobs?: readonly unknown[] | undefined
+}
+
+/** What has changed after a version of a table, up to `version`. */
+export interface Page extends Rows {
   readonly version: number
 }
 
@@ -65,12 +72,13 @@ export interface Answer extends Standing {
 }
 
 export function readQuestion(text: string): Question & { readonly term: Term | undefined } {
-  const { op, term, doubts, id, since, rows, next, token, process } = fieldsOf(JSON.parse(text))
+  const fields = fieldsOf(JSON.parse(text))
+  const { op, term, doubts, id, since, next, token, process } = fields
   const known = { term: readOptionalTerm(term) }
   if (op === 'promise') return { op, id: readId(id), ...known }
   if (op === 'read') return { op, process: textOf(process), ...known }
   if (op === 'pull') return { op, since: readCount(since), ...known }
-  if (op === 'push') return { op, rows: listOf(rows, PAGE_ROWS_MAX), ...known }
+  if (op === 'push') return { op, ...readRows(fields), ...known }
   if (op === 'accept') return { op, next: readTerm(next), token: readCount(token), ...known }
   return { op: 'poll', doubts: doubts === true, ...known }
 }
@@ -148,7 +156,14 @@ function readAbsentee(value: unknown): Absentee {
   return { name: textOf(name), address: textOf(address) }
 }
 
+export const readJobs = (value: unknown): Rows['jobs'] =>
+  value === undefined ? undefined : listOf(value, JOB_ROWS_MAX)
+
+function readRows(value: unknown): Rows {
+  const { rows, jobs } = fieldsOf(value)
+  return { rows: listOf(rows, PAGE_ROWS_MAX), jobs: readJobs(jobs) }
+}
+
 function readPage(value: unknown): Page {
-  const { rows, version } = fieldsOf(value)
-  return { rows: listOf(rows, PAGE_ROWS_MAX), version: readCount(version) }
+  return { ...readRows(value), version: readCount(fieldsOf(value).version) }
 }

@@ -50,7 +50,7 @@ export function answer(parts: ResponderParts, question: Question): Answer {
 /** Returns false if this node refuses a promise or a term. */
 function apply(parts: ResponderParts, question: Question): boolean {
   const { acceptor, records, reviewer, tokens } = parts
-  if (question.op === 'push') records.merge(question.rows)
+  if (question.op === 'push') records.merge(question)
   if (question.op === 'poll' && question.doubts) reviewer.takeDoubt()
   if (question.op === 'accept') {
     tokens.raise(question.token)

@@ -139,12 +139,11 @@ export class JobRecords implements JobRows {
     if (run !== undefined) this.write(job, { runs: [{ ...run, isOver: true }] })
   }
 
-  changes(since: number) {
+  changes(since: number, upTo: number) {
     const rows = this.#rows(this.#open, this.#recurring, this.#others)
-    const write = (record: JobRecord) => () => writeRecord(record, this.#host.clock.now())
-    return rows.flatMap(({ record, version }) =>
-      version > since ? { version, write: write(record) } : [],
-    )
+    const changed = rows.filter(({ version }) => version > since && version <= upTo)
+    changed.sort((one, other) => one.version - other.version)
+    return this.#written(changed.map(({ record }) => record.job))
   }
 
   #written(jobs: readonly string[]): readonly object[] | undefined {

@@ -41,7 +41,7 @@ describe('a question', () => {
     { op: 'poll', doubts: true },
     { op: 'promise', id: ballot(2) },
     { op: 'pull', since: 7 },
-    { op: 'push', rows: [{ key: 'k' }] },
+    { op: 'push', rows: [{ key: 'k' }], jobs: [{ job: 'j' }] },
     { op: 'accept', next: termOf(2, 'b'), token: 9 },
   ])('$op is read as it was written, with the term of its sender', (question) => {
     expect(readQuestion(JSON.stringify({ ...question, term }))).toEqual({ ...question, term })

@@ -4,15 +4,13 @@
 import type { Millis } from '../../../../core/index.ts'
 import { fieldsOf, listOf, numberOf, textOf } from '../../../base/fields.ts'
 import { LEASE_MS } from '../../base/times.ts'
-import { readCount, readOptionalTerm } from '../../council/messages.ts'
+import { readCount, readJobs, readOptionalTerm } from '../../council/messages.ts'
 import type { Term } from '../../council/term.ts'
 import { type Claim, hasBegun, type KeyOfRun } from './claims.ts'
 import { type Cursors, readNews, readTraces, type TraceNews } from './traces.ts'
 
 export const VOTE_REQUEST = 'hearsay:vote'
 export const REQUESTS_MAX = 100
-/** More than a member keeps. */
-const JOB_ROWS_MAX = 20_000
 export const KEY_LENGTH_MAX = 1024
 export const CLAIM_MS_MAX = 31 * 24 * 3_600_000
 
@@ -46,8 +44,8 @@ export interface JobRows {
   merge(rows: readonly unknown[]): void
   /** Closes the run of a finished key, whose end may have come without its record. */
   finish(key: string): void
-  /** The records that have changed after a version of the table of claims. */
-  changes(since: number): readonly { readonly version: number; write(): object }[]
+  /** The records that have changed after one version of the table of claims, and up to another. */
+  changes(since: number, upTo: number): readonly object[] | undefined
 }
 
 /** The sender waits for this key, and wants a turn if it stays free for this time (deputy.ts). */
@@ -113,11 +111,9 @@ export function readRequests(text: string, now: Millis) {
     termId: textOf(termId),
     requests: read,
     cursors: fieldsOf(cursors),
-    jobs: jobs === undefined ? undefined : readJobs(jobs),
+    jobs: readJobs(jobs),
   }
 }
-
-export const readJobs = (value: unknown): readonly unknown[] => listOf(value ?? [], JOB_ROWS_MAX)
 
 function readRequest(value: unknown, now: Millis): ClaimRequest {
   const { put, yields, free, hasWon, awaits, rival, job, openRuns } = fieldsOf(value)
@@ -156,7 +152,7 @@ export function readReply(text: string, now: Millis): Reply {
     token: readCount(token),
     results: listOf(results, REQUESTS_MAX).map(readResult),
     news: readNews(news),
-    jobs: jobs === undefined ? undefined : readJobs(jobs),
+    jobs: readJobs(jobs),
   }
 }
 

@@ -6,7 +6,8 @@ import { fieldsOf, listOf, numberOf, textOf } from '../../../base/fields.ts'
 import { payloadBytes, payloadText } from '../../../base/payload.ts'
 import { decodeEnvelope, encodeEnvelope, KIND } from '../../../messaging/messages/envelope.ts'
 import type { Parcel } from '../../../network/links/parcel.ts'
-import { readClaim, readJobs, writeClaim } from '../protocol/claim-messages.ts'
+import { readJobs } from '../../council/messages.ts'
+import { readClaim, writeClaim } from '../protocol/claim-messages.ts'
 import { CLAIMS_MAX, type Claim } from '../protocol/claims.ts'
 
 export const TRUSTEE_REQUEST = 'hearsay:once-trustee'
@@ -46,7 +47,7 @@ export function writeReport(
 export function readReport(text: string, now: Millis): Report {
   const { put, free, records } = fieldsOf(JSON.parse(text))
   const read = (claims: unknown) => listOf(claims, CLAIMS_MAX).map((one) => readClaim(one, now))
-  return { put: read(put), free: read(free), records: readJobs(records) }
+  return { put: read(put), free: read(free), records: readJobs(records) ?? [] }
 }
 
 export function writeAnswer({ members, isLeaving }: Answer): string {

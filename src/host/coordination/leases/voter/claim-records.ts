@@ -3,7 +3,7 @@
 import { fieldsOf } from '../../../base/fields.ts'
 import type { CoordinationHost } from '../../base/host.ts'
 import type { Records } from '../../council/envoy.ts'
-import { PAGE_ROWS_MAX, type Page } from '../../council/messages.ts'
+import { PAGE_ROWS_MAX, type Page, type Rows } from '../../council/messages.ts'
 import { type JobRows, readClaim, writeClaim } from '../protocol/claim-messages.ts'
 import type { Claim, Claims } from '../protocol/claims.ts'
 import type { Runs } from '../protocol/runs.ts'
@@ -14,8 +14,6 @@ export interface ClaimRecordsParts {
   readonly host: CoordinationHost
   readonly claims: Claims
   readonly jobs: JobRows
-  /** Jobs pause beside another release, and so do the copies of their records. */
-  readonly isMixed: () => boolean
   readonly runs: Runs
   readonly traces: Traces
   readonly unreported: UnreportedRuns
@@ -42,24 +40,24 @@ export class ClaimRecords implements Records {
   page(since: number): Page {
     const nowMs = this.#parts.host.clock.now()
     const { claims } = this.#parts.claims.changes(since, PAGE_ROWS_MAX, nowMs)
-    const { isMixed, jobs, traces } = this.#parts
-    const changed = [...claims, ...traces.changes(since), ...(isMixed() ? [] : jobs.changes(since))]
+    const { jobs, traces } = this.#parts
+    const changed = [...claims, ...traces.changes(since)]
       .sort((one, other) => one.version - other.version)
       .slice(0, PAGE_ROWS_MAX)
     const rows = changed.map((row) => {
-      if ('write' in row) return row.write()
       if (!('trace' in row)) return writeClaim(row, nowMs)
       return { bucket: row.bucket, trace: row.trace, ageMs: traces.ageOf(row) }
     })
-    return { rows, version: changed[PAGE_ROWS_MAX - 1]?.version ?? this.#parts.claims.version }
+    const version = changed[PAGE_ROWS_MAX - 1]?.version ?? this.#parts.claims.version
+    return { rows, jobs: jobs.changes(since, version), version }
   }
 
-  merge(rows: readonly unknown[]): void {
+  merge({ rows, jobs = [] }: Rows): void {
+    this.#parts.jobs.merge(jobs)
     const nowMs = this.#parts.host.clock.now()
     for (const row of rows) {
-      const { bucket, job, trace, ageMs } = fieldsOf(row)
-      if (job !== undefined) this.#parts.jobs.merge([row])
-      else if (trace === undefined) this.#keep(readClaim(row, nowMs), nowMs)
+      const { bucket, trace, ageMs } = fieldsOf(row)
+      if (trace === undefined) this.#keep(readClaim(row, nowMs), nowMs)
       else this.#parts.traces.keep(readBucket(bucket), readTrace(trace), readAge(ageMs))
     }
   }

@@ -53,7 +53,7 @@ async function pull({ claims, host, jobs }: InheritedClaimsParts, name: string):
     const answer = readAnswer((await host.paths.unlessDoubted(name, asking)).text)
     const [{ rows = [], version = 0 } = {}, nowMs] = [answer.page, host.clock.now()]
     for (const row of rows) if (fieldsOf(row).isDone) claims.keep(readClaim(row, nowMs), nowMs)
-    jobs.merge(rows.filter((row) => fieldsOf(row).job !== undefined))
+    jobs.merge(answer.page?.jobs ?? [])
     first ??= answer
     if (rows.length < PAGE_ROWS_MAX || version >= first.version) return first
     since = version
