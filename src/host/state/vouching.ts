@@ -78,6 +78,8 @@ const HURRIED_ROUNDS = 6
 /** Each question opens a link. Among more members than this, a search asks the same few again. */
 const ALL_ASKED_MAX = 16
 const FEW = 4
+/** While none of those has said no, the search adds one after so many rounds. A busy member needs several to answer. */
+const ROUNDS_PER_MEMBER = 4
 /** Among as many members, the first names compare with all at once, and each further one a turn later. */
 const FIRST_NAMES = 3
 const TURN_MS = 2000
@@ -129,6 +131,8 @@ interface Peer {
 
 type Named = readonly [string, Peer]
 
+const unasked = (): Peer => ({ round: 0 })
+
 /** The search of one call. */
 export class Search {
   readonly #parts: VouchingParts
@@ -151,7 +155,7 @@ export class Search {
     this.#random = new Random(parts.clock.seed())
     this.#startMs = parts.clock.now()
     this.#progress = new WaitGroup(parts.clock, () => this.#isOver || this.#mayHurry)
-    for (const name of terms.earlierPeers) this.#peerByName.set(name, { round: 0 })
+    for (const name of terms.earlierPeers) this.#peerByName.set(name, unasked())
     this.#living()
   }
 
@@ -212,24 +216,28 @@ export class Search {
   }
 
   #isSought(): boolean {
-    return this.#parts.mayBeSought() || this.#living().some(([, one]) => one.answer === 'sought')
+    const isSeed = ([, { answer }]: Named) => answer === 'sought'
+    if (this.#parts.mayBeSought()) return true
+    return (
+      this.#peerByName.values().some(({ answer }) => answer === 'sought') &&
+      this.#living().some(isSeed)
+    )
   }
 
   #living(): Named[] {
-    return this.#terms.peers().map((name) => {
-      const peer = this.#peerByName.get(name) ?? { round: 0 }
-      this.#peerByName.set(name, peer)
-      return [name, peer]
-    })
+    const peers = this.#peerByName
+    return this.#terms.peers().map((name) => [name, peers.getOrInsertComputed(name, unasked)])
   }
 
   #nextRound(): void {
     const living = this.#living()
     const compared = living.filter(([, { step }]) => step === 'compared').length
-    const idle = this.#idleOf(living)
+    const askable = living.length <= ALL_ASKED_MAX ? living : this.#fewOf(living)
+    const idle = this.#idleOf(askable)
     const isWidening = this.#rounds < HURRIED_ROUNDS && idle[0]?.[1].round === 0
     const mayWait = this.#parts.clock.now() < this.#terms.soughtUntilMs && this.#isSought()
-    if (!isWidening && !mayWait && compared === 0 && this.#isInTurn(living))
+    const hasAskedEnough = !isWidening && askable.length >= Math.min(FEW, living.length)
+    if (hasAskedEnough && !mayWait && compared === 0 && this.#isInTurn(living))
       void this.#compareWithAll()
     // An answer of `sought` holds the search up, so it must not grow old.
     const seeds = isWidening ? [] : idle.filter(([, { answer }]) => answer === 'sought')
@@ -248,8 +256,7 @@ export class Search {
   readonly #isEarlier = ([name]: Named): boolean => name < this.#parts.selfName
 
   /** The members that may be asked now, those first whose last question is oldest. */
-  #idleOf(living: readonly Named[]): Named[] {
-    const askable = living.length <= ALL_ASKED_MAX ? living : this.#fewOf(living)
+  #idleOf(askable: readonly Named[]): Named[] {
     const idle = askable.filter(([, { step }]) => step === undefined)
     this.#random.shuffle(idle)
     return idle.sort(([, one], [, other]) => one.round - other.round)
@@ -258,15 +265,17 @@ export class Search {
   /** The members that have been asked, and new ones until `FEW` and an earlier name are not silent. */
   #fewOf(living: readonly Named[]): Named[] {
     // The table lists the older members first, and as a rule one of them is enough.
-    if (this.#rounds === 0) return [living[this.#random.below(living.length >> 1)] as Named]
+    const older = living.slice(0, living.length >> 1)
     const few = living.filter(([, { round, isSilent }]) => round > 0 && !isSilent)
     const add = (rest: readonly Named[]) => {
-      const unasked = rest.filter((one) => one[1].round === 0 && !few.includes(one))
-      const choices = unasked.length > 0 ? unasked : rest.filter((one) => !few.includes(one))
+      const fresh = rest.filter((one) => one[1].round === 0 && !few.includes(one))
+      const choices = fresh.length > 0 ? fresh : rest.filter((one) => !few.includes(one))
       if (choices.length > 0) few.push(choices[this.#random.below(choices.length)] as Named)
     }
-    if (!few.some(this.#isEarlier)) add(living.filter(this.#isEarlier))
-    while (few.length < FEW) add(living)
+    const isRefused = few.some(([, { answer = 'yes' }]) => answer !== 'yes')
+    const count = isRefused ? FEW : Math.min(FEW, 1 + Math.floor(this.#rounds / ROUNDS_PER_MEMBER))
+    if (count === FEW && !few.some(this.#isEarlier)) add(living.filter(this.#isEarlier))
+    while (few.length < count) add(count < FEW ? older : living)
     return few
   }
 
