@@ -36,6 +36,8 @@ const EARLY_REGISTRY_MS = 1000
 const QUIET_MS = 3000
 /** The time for each member that a registrar leaves to the first roll call of the one before it. */
 const TURN_MS_PER_MEMBER = 30
+/** The choice of seats reads the whole table. In a crowd, a sound term is compared with it after this time for each member. */
+const UPKEEP_MS_PER_MEMBER = 3
 /** Seats that the seeds have not listed yet are looked up again, at pauses between these. */
 const UNLISTED_MS_MIN = 5000
 const UNLISTED_MS_MAX = 600_000
@@ -220,9 +222,15 @@ export class Reviewer {
     const isEarly = term === undefined && roster.names.size <= CROWD
     if (!this.#isSeat && !this.#doubts && !roster.isFew)
       return this.#by(nowMs + (isEarly ? EARLY_REGISTRY_MS : REGISTRY_MS))
-    const isUrgent = this.#doubts || this.#isStale || this.#isLacking
+    const isUrgent = this.#doubts || this.#isLacking
+    if (!isUrgent && !this.#isStale) return
     const turnMs = this.#isHurried ? nowMs : nowMs + RANK_MS * this.#rank
-    if (isUrgent) this.#by(Math.max(turnMs, this.#nextReviewMs))
+    this.#by(Math.max(turnMs, this.#nextReviewMs, isUrgent ? 0 : this.#upkeepMs))
+  }
+
+  get #upkeepMs(): Millis {
+    const { size } = this.#host.roster.names
+    return size > CROWD ? this.#host.clock.now() + size * UPKEEP_MS_PER_MEMBER : 0
   }
 
   /** Whether the term needs a successor, or a roll call has not found one yet. */
@@ -328,10 +336,10 @@ export class Reviewer {
   /** Sets the alarm of the first seat for the next member that becomes old enough, and for the next look-up. */
   #planUpkeep(): void {
     const { attendance } = this.#parts
-    const nowMs = this.#host.clock.now()
+    const [nowMs, upkeepMs] = [this.#host.clock.now(), this.#upkeepMs]
     for (const name of this.#host.roster.names) {
       const seasonedMs = attendance.bornMs(name) + SEASON_MS
-      if (seasonedMs > nowMs) this.#by(seasonedMs)
+      if (seasonedMs > nowMs) this.#by(Math.max(seasonedMs, upkeepMs))
     }
     if (this.#wantsOtherSeats()) this.#by(Math.max(nowMs + RANK_MS, this.#nextReviewMs))
     this.#by(this.#lookUpMs)
