@@ -89,8 +89,8 @@ export class Core implements Machine, Reads {
     return row?.known === true ? viewOf(row) : this.#parts.departed.find(name)
   }
 
-  peerNames(): readonly string[] {
-    return partnerNames(this.#parts)
+  peerNames(countMax?: number): readonly string[] {
+    return partnerNames(this.#parts, countMax)
   }
 
   get aliveCount(): number {

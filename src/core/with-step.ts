@@ -49,7 +49,7 @@ export function withStep(machine: Machine & Reads, step: Machine['step']): Machi
     },
     memberViews: () => machine.memberViews(),
     memberView: (name) => machine.memberView(name),
-    peerNames: () => machine.peerNames(),
+    peerNames: (countMax) => machine.peerNames(countMax),
     evidence: (name) => machine.evidence(name),
     watched: () => machine.watched(),
     graceMs: (now) => machine.graceMs(now),

@@ -221,7 +221,7 @@ function stateOf(
 ): StateOfNode {
   const { aloneAfterMs, clock, commands, driver, faults, joining, logger, machine } = parts
   const { gate, limits, messenger, reader, readiness, selfName } = parts
-  const peerNames = () => machine.peerNames()
+  const peerNames = (countMax?: number) => machine.peerNames(countMax)
   return new StateOfNode({
     ...new StateCommands({ ...parts, storage, peerNames }),
     mayVouch: () => storage.isComplete,

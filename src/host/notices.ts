@@ -6,6 +6,16 @@ import type { MemberChange } from './base/part.ts'
 import { TRACE_EVENT } from './base/trace-event.ts'
 import { memberEvent } from './messaging/events/node-events.ts'
 
+/** A text that is joined for each of a million changes would be hashed anew each time. */
+const EVENT_OF = {
+  join: 'member-join',
+  update: 'member-update',
+  suspect: 'member-suspect',
+  failed: 'member-failed',
+  leave: 'member-leave',
+  forget: 'member-forget',
+} as const
+
 export function passNotice(to: Assembly, notice: Notice): void {
   switch (notice.kind) {
     case 'done':
@@ -92,7 +102,7 @@ export async function repeatJoins({ hub, machine, reader, readiness, selfName }:
 
 function emitMemberEvents({ hub, reader }: Assembly, notice: MemberChange): void {
   const why = () => reader.explain(notice.member, notice.evidence)
-  if (hub.wants(`member-${notice.change}`)) {
+  if (hub.wants(EVENT_OF[notice.change])) {
     hub.emit(memberEvent(notice, reader.snapshot(notice.member), reader.unixMs(), why))
   }
   if (notice.change !== 'update' || notice.evidence.length === 0) return

@@ -99,7 +99,7 @@ export interface Reads {
   memberViews(): readonly MemberView[]
   memberView(name: string): MemberView | undefined
   /** The other living members that run hearsay. */
-  peerNames(): readonly string[]
+  peerNames(countMax?: number): readonly string[]
   /** The evidence about a member, as it was recorded, at most 64 entries; empty if unknown. */
   evidence(name: string): readonly Evidence[]
   /** The ring neighbours to which the host should keep a connection; see the command `link-lost`. */

@@ -31,7 +31,6 @@ const STEP_ENDED: News = { kind: 'step-ended' }
 export function step(parts: Parts, now: Millis, input: Input): readonly Effect[] {
   // If the clock steps back, the time of the core stays the same, so that decisions remain valid.
   parts.now = Math.max(now, parts.now)
-  parts.effects = []
   if (input.kind === 'tick') {
     noteLateness(parts, input.backlogMs)
     runTimers(parts)
@@ -41,8 +40,11 @@ export function step(parts: Parts, now: Millis, input: Input): readonly Effect[]
   }
   endLeaveIfSent(parts)
   tellServices(parts, STEP_ENDED)
-  parts.outbox.flush(parts.effects)
-  return parts.effects
+  const { effects } = parts
+  parts.outbox.flush(effects)
+  // Kept until the next step, they would outlive the young generation of the heap.
+  parts.effects = []
+  return effects
 }
 
 function take(parts: Parts, input: Exclude<Input, { kind: 'tick' }>): void {

@@ -114,7 +114,8 @@ export class CountedMembers {
 
   /** Replaces the lists of members; `keepMs` is how long a failed member counts. */
   update(at: {
-    readonly living: ReadonlySet<string>
+    /** The count keeps this set, and changes it. */
+    readonly living: Set<string>
     readonly gone: readonly FailedMember[]
     readonly left: ReadonlySet<string>
     readonly nowMs: number
@@ -127,7 +128,7 @@ export class CountedMembers {
       if (living.has(name) || left.has(name)) forgotten.delete(name)
     for (const { name } of gone) forgotten.delete(name)
     for (const name of this.#living) if (left.has(name)) this.#size--
-    this.#living = new Set(living)
+    this.#living = living
     for (const name of this.#shortLivedUntilMs.keys())
       if (!living.has(name)) this.#shortLivedUntilMs.delete(name)
     this.#newFailures = 0

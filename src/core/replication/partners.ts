@@ -26,6 +26,10 @@ export function reachablePartners(parts: StateFacts): Member[] {
   return [...parts.members.rows].filter((row) => isPartner(row) && parts.members.canReach(row))
 }
 
+export function reachableCount(parts: StateFacts): number {
+  return parts.members.self.isLeaf ? reachablePartners(parts).length : partnerCount(parts)
+}
+
 /** The two partners beside this node on the ring. */
 export function neighbours(parts: StateFacts): readonly Member[] {
   return parts.members.neighbours(partnerTest(parts))
@@ -47,8 +51,12 @@ export function usualRttMs({ members }: StateFacts): Millis {
 }
 
 /** The names of the members that can receive replicated state now. */
-export function partnerNames(parts: StateFacts): string[] {
-  return [...parts.members.rows].filter(partnerTest(parts)).map(({ name }) => name)
+export function partnerNames(parts: StateFacts, countMax = Number.POSITIVE_INFINITY): string[] {
+  const isPartner = partnerTest(parts)
+  const names: string[] = []
+  for (const row of parts.members.rows)
+    if (isPartner(row) && names.push(row.name) >= countMax) break
+  return names
 }
 
 export function partnerCount({ members }: StateFacts): number {

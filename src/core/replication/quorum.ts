@@ -17,7 +17,13 @@ import type { GroupKey, Progress, QuorumGroup, QuorumWait, Waits } from '../stat
 import { askForAcknowledgement, compareWith } from './anti-entropy.ts'
 import { refusedProblem } from './clock-ahead.ts'
 import { isMajority, recounted } from './counted-members.ts'
-import { partnerNames, reachablePartners, usualRttMs } from './partners.ts'
+import {
+  findPartner,
+  partnerNames,
+  reachableCount,
+  reachablePartners,
+  usualRttMs,
+} from './partners.ts'
 import type { Group } from './replication-state.ts'
 import type { LocalParts, PacketParts, StateFacts } from './state-parts.ts'
 import { expectTask, hurrySpread } from './tasks.ts'
@@ -129,7 +135,7 @@ export function membersNeeded(
 
 /** A number for `needed`. That of all members changes while a write waits. */
 export function countOf(parts: StateFacts, needed: number): number {
-  return needed === ALL ? reachablePartners(parts).length + 1 : needed
+  return needed === ALL ? reachableCount(parts) + 1 : needed
 }
 
 /** The highest version that the needed members hold, given `heldVersions`. */
@@ -191,8 +197,14 @@ function isRefused(parts: StateFacts, { progress }: QuorumGroup): boolean {
  * need not have a member in common.
  */
 function heldVersions(parts: StateFacts, progress: Progress): readonly number[] {
-  const held = reachablePartners(parts).map(({ name }) => progress.heldBy(name))
-  return [Number.POSITIVE_INFINITY, ...held.sort((one, other) => other - one)]
+  const held = [Number.POSITIVE_INFINITY]
+  for (const name of progress.holders()) {
+    const member = findPartner(parts, name)
+    if (member !== undefined && parts.members.canReach(member)) held.push(progress.heldBy(name))
+  }
+  held.sort((one, other) => other - one)
+  for (let rest = reachableCount(parts) + 1 - held.length; rest > 0; rest--) held.push(0)
+  return held
 }
 
 // ---- asking ---------------------------------------------------------------------------------

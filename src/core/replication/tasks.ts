@@ -29,10 +29,15 @@ export function forgetPauseMs({ config, members }: StateFacts): Millis {
   return Math.min(6 * FORGET_EVERY_MS, Math.max(FORGET_EVERY_MS, wantedMs))
 }
 
+/** Each join asks for several tasks, and a new text would be hashed each time. */
+const timerByTask = new Map<StateTask, string>()
+const nameTimer = (task: StateTask) => `state:${task}`
+const timerOf = (task: StateTask) => timerByTask.getOrInsertComputed(task, nameTimer)
+
 /** Sets a task, unless it is due sooner already. Infinity sets none. */
 export function expectTask(parts: LocalParts, task: StateTask, at: Millis): void {
   if (at === Number.POSITIVE_INFINITY) return
-  const key = `state:${task}`
+  const key = timerOf(task)
   if ((parts.timers.dueAt(key) ?? Number.POSITIVE_INFINITY) <= at) return
   // A key from disk may have expired before the start. That must not look like a late process.
   setTimer(parts, key, Math.max(at, parts.now), () => parts.runTask(task))
@@ -40,7 +45,7 @@ export function expectTask(parts: LocalParts, task: StateTask, at: Millis): void
 
 /** Runs a task that has just become due, since the host's alarm rings up to `ALARM_LATE_MS` later. */
 export function runIfDue(parts: LocalParts, task: StateTask): void {
-  const key = `state:${task}`
+  const key = timerOf(task)
   const lateMs = parts.now - (parts.timers.dueAt(key) ?? Number.POSITIVE_INFINITY)
   // After a longer pause, unread packets may make the task needless. A tick reads them first.
   if (lateMs < 0 || lateMs >= ALARM_LATE_MS) return

@@ -117,6 +117,10 @@ export class OwnFeed {
     return this.#heldByName.get(name) ?? 0
   }
 
+  holders(): Iterable<string> {
+    return this.#heldByName.keys()
+  }
+
   /** Forgets all reports of a member that is gone. */
   forget(name: string): void {
     this.#heldByName.delete(name)

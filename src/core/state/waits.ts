@@ -8,6 +8,8 @@ export interface Progress {
   /** Given if only this member counts. */
   readonly name?: string
   heldBy(name: string): number
+  /** The names for which that may be above 0. */
+  holders(): Iterable<string>
 }
 
 /** Waits until enough members have reached `version`. */
@@ -106,8 +108,16 @@ export class CatchUps {
     return this.askedByName.get(name)?.caughtUp ?? 0
   }
 
+  holders(): Iterable<string> {
+    return this.askedByName.keys()
+  }
+
   /** The progress for a call that needs this member. */
   only(name: string): Progress {
-    return { name, heldBy: (other) => (other === name ? this.heldBy(name) : 0) }
+    return {
+      name,
+      heldBy: (other) => (other === name ? this.heldBy(name) : 0),
+      holders: () => [name],
+    }
   }
 }

@@ -38,7 +38,7 @@ export interface DeletesParts extends WriteTimesParts, Pick<StateAsker, 'sync' |
   readonly config: Config
   readonly gate: Pick<JoinGate, 'isOpen' | 'pass'>
   readonly lock: NodeOnce['lock']
-  readonly peerNames: () => readonly string[]
+  readonly peerNames: (countMax?: number) => readonly string[]
   /** Whether the living members are more than half of the cluster. */
   readonly seesMajority: () => boolean
 }

@@ -27,7 +27,7 @@ export interface NewestSlotsParts extends Pick<NodeMessages, 'request' | 'onRequ
   readonly links: Pick<Links, 'canReach' | 'isLivingPeer' | 'paths'>
   readonly reads: StateReads
   readonly writes: EarlierWrites
-  readonly peerNames: () => readonly string[]
+  readonly peerNames: (countMax?: number) => readonly string[]
   readonly catchUp: (from: string | undefined, waiting: Waiting) => Promise<boolean>
 }
 

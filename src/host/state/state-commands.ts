@@ -53,7 +53,7 @@ export interface StateCommandsParts {
   readonly sections: Sections
   readonly storage: Pick<Storage, 'confirmed' | 'keepsOwnKeys' | 'refusal' | 'settled'>
   /** The other living members that hold state. */
-  readonly peerNames: () => readonly string[]
+  readonly peerNames: (countMax?: number) => readonly string[]
 }
 
 /** The default time to wait for a number of members. */

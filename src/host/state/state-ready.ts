@@ -32,7 +32,7 @@ export interface StateReadyParts extends VouchingParts {
   /** Why this node has ended; undefined while it runs. */
   readonly whyEnded: () => Error | undefined
   /** The other living members that hold state. */
-  readonly peerNames: () => readonly string[]
+  readonly peerNames: (countMax?: number) => readonly string[]
   /** A shared map with any codec, since only the existence of a key is checked. */
   readonly rawMap: (name: string) => Pick<SharedMap<Uint8Array>, 'has' | 'watch'>
 }
@@ -77,7 +77,7 @@ export class CatchingUp {
     // A restarted seed is alone until its cluster finds it. The first instance is never found, and goes on.
     while ((await parts.joined({})).alone && parts.mayBeSought())
       await pause(parts.clock, SOUGHT_LOOK_MS)
-    if (reachablePeers(parts).length + this.#firstPeers.length === 0) return
+    if (peersToAsk(parts) + this.#firstPeers.length === 0) return
     const ended = new AbortController()
     const sync = new LivingSync(parts, () => ({ timeoutMs: STEP_MS, signal: ended.signal }))
     this.#search = this.#searchOf(() => ({}), sync)
@@ -113,10 +113,10 @@ export class CatchingUp {
     try {
       if (known() === undefined) await parts.joined(left())
       const reached = this.#reached
-      if (known() === undefined && reachablePeers(parts).length > 0) sync.begin()
+      if (known() === undefined && peersToAsk(parts) > 0) sync.begin()
       await parts.ready(left())
       peersSynced = known() ?? 0
-      if (peersSynced === 0 && reachablePeers(parts).length > 0) {
+      if (peersSynced === 0 && peersToAsk(parts) > 0) {
         // This node may have begun alone, and met these members later.
         search = this.#searchOf(left, sync)
         await this.#vouching.catchUp(search)
@@ -164,7 +164,7 @@ class LivingSync {
 
   /** Begins to catch up with as many members as are needed now, unless it has already. */
   begin(): Promise<Synced> {
-    const peers = Math.min(PEERS, Math.max(1, reachablePeers(this.#parts).length))
+    const peers = Math.max(1, peersToAsk(this.#parts))
     const { signal, timeoutMs } = this.#left()
     const call = this.#callByPeers.get(peers) ?? this.#parts.syncNow({ signal, timeoutMs, peers })
     this.#callByPeers.set(peers, call)
@@ -176,7 +176,7 @@ class LivingSync {
   /** Resolves with the number of members that this node has caught up with. */
   async finish(): Promise<number> {
     const calls = new Set<Promise<Synced>>()
-    while (reachablePeers(this.#parts).length > 0) {
+    while (peersToAsk(this.#parts) > 0) {
       const first = Promise.race(calls.add(this.begin()))
       const hasEnded = Promise.allSettled([first]).then(() => true)
       if ((await waitAtMost(this.#parts.clock, { timeoutMs: RECOUNT_MS }, hasEnded)) === true)
@@ -187,11 +187,17 @@ class LivingSync {
 }
 
 /** Two workers that only dial out cannot reach each other. A node that acts as plain memberlist gets no values. */
-function reachablePeers({ peerNames, memberView, selfName }: StateReadyParts): readonly string[] {
+function reachablePeers(parts: StateReadyParts, countMax?: number): readonly string[] {
+  const { peerNames, memberView, selfName } = parts
   const self = memberView(selfName)
   if (self?.hearsay === false) return []
-  return self?.isLeaf ? peerNames().filter((name) => !memberView(name)?.isLeaf) : peerNames()
+  if (!self?.isLeaf) return peerNames(countMax)
+  return peerNames()
+    .filter((name) => !memberView(name)?.isLeaf)
+    .slice(0, countMax)
 }
+
+const peersToAsk = (parts: StateReadyParts) => reachablePeers(parts, PEERS).length
 
 interface Wanted {
   readonly map: string

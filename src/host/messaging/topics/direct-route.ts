@@ -156,8 +156,9 @@ export class DirectRoute {
   memberChanged(name: string): void {
     const { detour, memberView, peers } = this.#parts
     const peer = peers.find(name)
+    if (peer === undefined) return
     const filter = filterOfTopics(memberView(name))
-    if (peer === undefined || peer.filter === filter) return
+    if (peer.filter === filter) return
     peer.filter = filter
     if (peers.wantsLists && peer.isListKnown && filter !== '') void detour.check(peer)
   }

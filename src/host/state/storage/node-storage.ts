@@ -6,7 +6,7 @@ import { FolderStorage } from './folder-storage.ts'
 import { NoStorage, type Unstored } from './no-storage.ts'
 import { answerOldCopies } from './old-copy.ts'
 import type { StatePlan } from './state-options.ts'
-import { isPeer, type Storage } from './storage.ts'
+import type { Storage } from './storage.ts'
 import { StoreStorage, type StoreStorageParts } from './store-storage.ts'
 
 export interface NodeStorageParts
@@ -17,19 +17,15 @@ export interface NodeStorageParts
 }
 
 export function storageOf(given: NodeStorageParts) {
-  const { config, opened, state, unstored } = given
-  const peers = new Set<string>()
-  const parts = { ...given, hasPeers: () => peers.size > 0 }
+  const { opened, state, unstored } = given
+  const parts = { ...given, hasPeers: () => given.machine.peerNames(1).length > 0 }
   let storage: Storage
   if (state?.store) storage = new StoreStorage({ ...parts, ...state, store: state.store })
   else storage = opened ? new FolderStorage(parts, opened) : new NoStorage(parts, unstored)
   answerOldCopies(parts, () => (state?.store ? Number.POSITIVE_INFINITY : storage.storedMs))
   given.rows.storage = storage
   const memberSeen = (member: MemberView) => {
-    if (!storage.isKeeping && unstored === undefined) return
-    if (isPeer(member, config.name)) peers.add(member.name)
-    else peers.delete(member.name)
-    storage.memberSeen?.(member)
+    if (storage.isKeeping || unstored !== undefined) storage.memberSeen?.(member)
   }
   return { storage, memberSeen }
 }

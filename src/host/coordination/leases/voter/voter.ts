@@ -110,11 +110,11 @@ export class Voter {
   /** Checks the runs of a member that has left, or may be another process now. */
   memberChanged(name: string, hasRestarted: boolean): void {
     const { roster, selfName } = this.#parts.host
-    if (roster.view(name)?.status === 'dead') this.#shortenRunsOf(name)
+    const status = roster.view(name)?.status
+    if (status === 'dead') this.#shortenRunsOf(name)
     this.lines.memberChanged(name)
-    if (roster.isGone(name) || hasRestarted) this.#deputy.memberGone(name)
-    if (name !== selfName && (hasRestarted || roster.view(name)?.status === 'left'))
-      this.checkRunsOf(name)
+    if (status === 'dead' || status === 'left' || hasRestarted) this.#deputy.memberGone(name)
+    if (name !== selfName && (hasRestarted || status === 'left')) this.checkRunsOf(name)
   }
 
   /** Checks the runs of a member whose messages may be lost, as when it has declared this node failed. */
