@@ -156,3 +156,15 @@ test('a large cold start ends although the members with the first names are kill
   const ready = Promise.all(rest.map((node) => node.ready()))
   expect(await cluster.complete(ready, { withinMs: 15_000 })).toHaveLength(19)
 })
+
+test('a newcomer among many busy members waits for the one that it has asked', async () => {
+  await using cluster = await simCluster({ nodes: 24, seed: 1, options })
+  await cluster.run(10_000)
+  const others = cluster.nodes
+  const received = () => others.map((one) => one.metrics().link_messages_received_total ?? 0)
+  const before = received()
+  for (const { name } of others) cluster.busy(name, 120)
+  await cluster.add('new')
+  const asked = received().filter((count, at) => count > (before[at] ?? 0))
+  expect(asked.length).toBeLessThanOrEqual(2)
+})
