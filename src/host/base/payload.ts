@@ -18,6 +18,9 @@ const lenientDecoder = new TextDecoder()
 const LENIENT_BYTES_MAX = 1024
 const REPLACEMENT = { character: '\uFFFD', firstByte: 0xef }
 const BOM_BYTES = [0xef, 0xbb, 0xbf]
+/** Most binary formats have a control character among so many bytes. The decoder is slow to refuse them. */
+const SNIFFED_BYTES = 16
+const TAB = 9
 const LTIME_DIGITS_MAX = 20
 
 /**
@@ -61,6 +64,8 @@ export function payloadText(payload: Uint8Array): string {
 /** The text whose UTF-8 is exactly these bytes. Undefined if they are binary, or may be. */
 export function exactText(bytes: Uint8Array): string | undefined {
   if (bytes[0] === BOM_BYTES[0]) return undefined
+  for (let at = Math.min(bytes.length, SNIFFED_BYTES) - 1; at >= 0; at--)
+    if ((bytes[at] as number) < TAB) return undefined
   const text = lenientDecoder.decode(bytes)
   return text.includes(REPLACEMENT.character) ? undefined : text
 }

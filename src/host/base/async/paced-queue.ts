@@ -11,11 +11,14 @@ import { TurnMeter } from './turn-meter.ts'
 export const BATCH_CALLS = 64
 const BATCHES_MAX = 256
 export const ITERATION_CALLS_MAX = BATCH_CALLS * BATCHES_MAX
-/** Batches that end within this time of their iteration are quick. */
-const QUICK_MS = 5
+/** Batches within this time form a group. A member that awaits their answers would stand still during a longer one. */
+const GROUP_MS = 1
+/** Reading the clock costs more than a cheap call. After a whole batch of those, it is read only before every eighth. */
+const CHEAP_BATCH_MS = 0.25
+const CHEAP_CALLS = 8
 
 export interface PaceListener {
-  /** `isFollowed`: the batches so far were quick, and another one follows in this iteration. */
+  /** `isFollowed`: another batch of its group follows in this iteration. */
   readonly onBatchEnd?: (isFollowed: boolean) => void
   readonly onIterationEnd?: () => void
 }
@@ -31,9 +34,10 @@ export class PacedQueue {
   /** Older calls, the next one last. */
   #due: (() => void)[] = []
   #batchesLeft = 0
-  #startMs: Millis = 0
+  #groupEndMs: Millis = 0
   #untilMs: Millis | undefined
   #isPaused = false
+  #callsPerLook = 1
 
   constructor(clock: Clock, listener: PaceListener = {}) {
     this.#clock = clock
@@ -46,8 +50,8 @@ export class PacedQueue {
   }
 
   /** Makes the call in the next iteration, or in a later one if earlier calls take long. */
-  add(call: () => void): void {
-    this.#added.push(call)
+  add(call: () => void, times = 1): void {
+    for (let left = times; left > 0; left--) this.#added.push(call)
     this.#begin()
   }
 
@@ -79,22 +83,38 @@ export class PacedQueue {
       this.#due = this.#added.reverse().concat(this.#due)
       this.#added = []
       const nowMs = clock.now()
-      this.#startMs = nowMs
+      this.#groupEndMs = nowMs + GROUP_MS
       const sliceMs = this.#slice.begin(nowMs, this.#countBusy(0))
       this.#untilMs = sliceMs > 0 ? nowMs + sliceMs : Number.NEGATIVE_INFINITY
     }
-    for (let left = Math.min(this.#due.length, BATCH_CALLS); left > 0; left--) {
-      if (this.#isPaused || clock.now() > this.#untilMs) break
-      this.#due.pop()?.()
-    }
+    const endMs = this.#makeCalls(this.#untilMs)
     this.#batchesLeft--
-    this.#listener.onBatchEnd?.(this.#batchesLeft > 0 && clock.now() < this.#startMs + QUICK_MS)
+    this.#listener.onBatchEnd?.(this.#batchesLeft > 0 && this.#groupGoesOn(endMs))
     if (this.#batchesLeft > 0) return
     this.#untilMs = undefined
     this.#slice.end(clock.now(), this.#due.length > 0 && !this.#isPaused)
     if (this.size === 0 || this.#isPaused) this.#countBusy(-1)
     else this.#plan()
     this.#listener.onIterationEnd?.()
+  }
+
+  /** Returns the time of its end. */
+  #makeCalls(untilMs: Millis): Millis {
+    const [clock, due, startMs] = [this.#clock, this.#due, this.#clock.now()]
+    let [calls, nowMs] = [0, startMs]
+    while (calls < BATCH_CALLS && due.length > 0 && !this.#isPaused && nowMs <= untilMs) {
+      due.pop()?.()
+      if (++calls % this.#callsPerLook === 0 || due.length === 0) nowMs = clock.now()
+    }
+    const isCheap = calls === BATCH_CALLS && due.length > 0 && nowMs < startMs + CHEAP_BATCH_MS
+    this.#callsPerLook = isCheap ? CHEAP_CALLS : 1
+    return nowMs
+  }
+
+  #groupGoesOn(nowMs: Millis): boolean {
+    if (nowMs < this.#groupEndMs) return true
+    this.#groupEndMs = nowMs + GROUP_MS
+    return false
   }
 
   #countBusy(change: number): number {

@@ -11,7 +11,7 @@
 import { putUint48, uint48At } from '../../../core/base/bytes.ts'
 import type { Millis, StreamId } from '../../../core/index.ts'
 import { LINK_LENGTH_BYTES, LINK_PLAIN_BYTES_MAX, LinkFrames } from '../../../core/wire/index.ts'
-import { Incoming } from './incoming.ts'
+import { Incoming, type Take } from './incoming.ts'
 import { MESSAGE_LENGTH_BYTES, type Outgoing } from './outgoing.ts'
 import { borrowBytes, cutBytes } from './slab.ts'
 import { earlyReceiptOf, refusedNumber, type Verdict } from './verdict.ts'
@@ -258,7 +258,7 @@ export class Connection {
    * Reads the bytes of the last `push`: confirms messages of the queue, and calls `take` for each new
    * message. False if the stream must end.
    */
-  read(queue: Outgoing, take: (message: Uint8Array) => void): boolean {
+  read(queue: Outgoing, take: Take): boolean {
     for (; ; this.#piece = this.#frames.next()) {
       const piece = this.#piece
       if (piece === undefined) return true
@@ -294,11 +294,11 @@ export class Connection {
     return from
   }
 
-  #readData(data: Uint8Array, take: (message: Uint8Array) => void, isOwned = false): boolean {
+  #readData(data: Uint8Array, take: Take, isOwned = false): boolean {
     this.#readBytes += data.length
-    const count = (message: Uint8Array) => {
+    const count: Take = (message, isLent) => {
       this.#untaken++
-      take(message)
+      take(message, isLent)
     }
     return this.#incoming.push(data, count, isOwned)
   }

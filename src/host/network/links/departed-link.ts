@@ -80,9 +80,9 @@ export class DepartedLink {
       this.#queue.beginStream()
     }
     const connection = this.#connection
-    const isGood = connection.read(this.#queue, (message) => {
+    const isGood = connection.read(this.#queue, (message, isLent) => {
       this.#taken = connection.noteTaken(message)
-      this.#parts.onMessage(message)
+      this.#parts.onMessage(isLent ? new Uint8Array(message) : message)
     })
     if (isGood) this.#flush()
     else this.close()

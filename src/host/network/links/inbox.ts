@@ -68,10 +68,12 @@ export class Inbox {
     let count = 0
     const hasTime = () => this.#parts.clock.now() - connection.heardMs < DIRECT_MS
     const startMs = this.#parts.clock.now()
-    const isSound = connection.read(queue, (message) => {
-      const wait = user.waitBefore(message)
+    const isSound = connection.read(queue, (bytes, isLent) => {
+      const wait = user.waitBefore(bytes)
       if (wait !== undefined) this.#pauseFor(Promise.all([this.#pause, wait]))
-      const burst = user.burstIn(message, from)
+      const burst = user.burstIn(bytes, from)
+      // A burst copies each of its payloads.
+      const message = isLent && burst === undefined ? new Uint8Array(bytes) : bytes
       if (burst !== undefined) this.#addBurst(burst, connection.lastNumber, session)
       const isDirect = this.isEmpty && (++count === 1 || (count <= BATCH_CALLS && hasTime()))
       if (isDirect) return this.#take(message, connection, session)
@@ -92,7 +94,7 @@ export class Inbox {
     const deliverNext = () => {
       if (number > session.taken && session.end === undefined) burst.deliverNext()
     }
-    for (let left = burst.count; left > 0; left--) this.#waiting.add(deliverNext)
+    this.#waiting.add(deliverNext, burst.count)
   }
 
   #deliver(message: Uint8Array): Verdict {

@@ -14,6 +14,12 @@ const MESSAGE_BYTES_MAX = PAYLOAD_BYTES_MAX + HEADERS_BYTES_MAX + 1024
 const RESERVED_BYTES_MAX = 1_048_576 + 1024
 const GROWTH = 8
 
+/** A copy of a shorter message costs little. */
+const LENT_BYTES_MIN = 1024
+
+/** With `isLent`, the message shares the memory of its frame, and must be copied before the application sees it. */
+export type Take = (message: Uint8Array, isLent?: boolean) => void
+
 export class Incoming {
   /** Bytes of a length that has not arrived whole. */
   #head: Uint8Array = EMPTY
@@ -22,10 +28,10 @@ export class Incoming {
   #filled = 0
 
   /**
-   * Calls `take` for each message that is complete. False if a length is beyond the limit. No two messages
-   * share memory, but a large one at the end takes over that of `bytes` if they are owned.
+   * Calls `take` for each message that is complete. False if a length is beyond the limit. If `bytes` are
+   * owned, a large message at their end takes over their memory, and other long ones are lent.
    */
-  push(bytes: Uint8Array, take: (message: Uint8Array) => void, isOwned = false): boolean {
+  push(bytes: Uint8Array, take: Take, isOwned = false): boolean {
     let at = this.#message === undefined ? 0 : this.#continue(bytes, 0, take)
     while (at < bytes.length) {
       const left = bytes.length - at
@@ -41,7 +47,9 @@ export class Incoming {
       if (end <= bytes.length) {
         const takesOver =
           isOwned && end === bytes.length && this.#length >= Math.max(at, LARGE_BYTES)
-        take(takesOver ? bytes.subarray(at) : Uint8Array.prototype.slice.call(bytes, at, end))
+        if (takesOver) take(bytes.subarray(at))
+        else if (isOwned && this.#length >= LENT_BYTES_MIN) take(bytes.subarray(at, end), true)
+        else take(Uint8Array.prototype.slice.call(bytes, at, end))
         at = end
       } else {
         this.#message = new Uint8Array(Math.min(this.#length, RESERVED_BYTES_MAX))
@@ -62,7 +70,7 @@ export class Incoming {
   }
 
   /** Adds to the message that has begun; returns where the next one begins. */
-  #continue(bytes: Uint8Array, from: number, take: (message: Uint8Array) => void): number {
+  #continue(bytes: Uint8Array, from: number, take: Take): number {
     const end = Math.min(bytes.length, from + this.#length - this.#filled)
     const needed = this.#filled + end - from
     let message = this.#message ?? EMPTY

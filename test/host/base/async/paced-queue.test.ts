@@ -32,6 +32,19 @@ test('slow calls of several queues share 50 ms of a turn, and keep their order',
   expect(lists).toEqual(Array(5).fill(numbers(200)))
 })
 
+test('calls that turn slow after many cheap ones give the turn back within eight', () => {
+  const clock = new ManualClock(0)
+  const queue = new PacedQueue(clock)
+  let slow = 0
+  queue.add(() => {}, 1024)
+  queue.add(() => ++slow && clock.jump(60), 100)
+  clock.turn()
+  expect(slow).toBeLessThanOrEqual(8)
+  const before = slow
+  clock.turn()
+  expect(slow).toBe(before + 1)
+})
+
 test('a slow loop over stored values waits for the next turn', async () => {
   const clock = new ManualClock()
   const reading = new Reading<number>({ clock, onEnd() {} })

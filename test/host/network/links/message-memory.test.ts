@@ -5,7 +5,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { LinkFrames } from '../../../../src/core/wire/index.ts'
 import { simCluster } from '../../../../src/testing/index.ts'
 
-const SIZES = [100, 100, 20_000, 20_000, 65_536, 65_536, 100, 131_072, 200_000, 100]
+const SIZES = [100, 100, 2000, 2000, 20_000, 20_000, 65_536, 65_536, 100, 131_072, 200_000, 100]
 
 /** Sends messages with a key to a listener that transfers their memory. Returns the size of the longest frame. */
 async function exchange(): Promise<number> {

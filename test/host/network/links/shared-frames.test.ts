@@ -72,6 +72,7 @@ test('a message in a shared frame is not sent again to a restarted member', asyn
 
 test.each([
   { callMs: 0, frames: 1 },
+  { callMs: 0.01, frames: 2 },
   { callMs: 0.1, frames: 4 },
 ])('answers to four batches of calls of $callMs ms take $frames frames', async (row) => {
   let nowMs = 0
