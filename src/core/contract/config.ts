@@ -224,7 +224,7 @@ export const optionTable = {
   ),
   compression: flag(
     true,
-    'Compress packets that get smaller by it, and single exchanges over TCP (LZW). Channels and requests are not compressed.',
+    'Compress packets that get smaller by it, and single exchanges over TCP (LZW). Channels, requests and the fetch of a new value are not compressed.',
     'Without it, messages need less CPU time and more bytes. Nodes always read both forms.',
   ),
   verifyIncoming: flag(

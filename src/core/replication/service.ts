@@ -140,6 +140,6 @@ function give(parts: StateParts, exchange: Exchange, payload: Uint8Array): void 
   const before = parts.state.answeredPulls.begin(given.to, stream)
   if (before !== undefined) end(parts, before)
   exchange.onEnd = () => parts.state.answeredPulls.end(stream)
-  write(parts, exchange, given.answer)
+  write(parts, exchange, given.answer, given.isRaw)
   limitSilence(parts, stream, WHOLE_MS)
 }

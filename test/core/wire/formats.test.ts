@@ -1,5 +1,6 @@
 // The single layers against golden data: compound, checksum, LZW, sealing.
 
+import { crc32 as zlibCrc32 } from 'node:zlib'
 import { describe, expect, it } from 'vitest'
 import { joinCompound, splitCompound } from '../../../src/core/wire/compound.ts'
 import { compress } from '../../../src/core/wire/compression.ts'
@@ -58,6 +59,12 @@ describe('checksum', () => {
   it.each(all)('$name is the one Go computes', ({ hex, decoded }) => {
     expect(crc32(bytesOf(decoded.inner))).toBe(decoded.crc32)
     expect(crc32(bytesOf(hex), 5)).toBe(decoded.crc32)
+  })
+
+  it('is that of zlib for each length and offset', () => {
+    const bytes = Uint8Array.from({ length: 400 }, (_, at) => at * 131 + (at >> 3)).subarray(3)
+    for (let to = 5; to <= bytes.length; to++)
+      expect(crc32(bytes, 5, to)).toBe(zlibCrc32(bytes.subarray(5, to)))
   })
 
   it.each(all)('$name is encoded to the same bytes, and decoded to the same values', (vector) => {

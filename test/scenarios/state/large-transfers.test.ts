@@ -145,3 +145,17 @@ test('a newcomer soon asks again when a member has used up its bytes a second', 
   cluster.run(150)
   expect(cluster.stats('late').sharedKeys).toBe(152)
 })
+
+test('a new value travels uncompressed, and the whole feed to a newcomer compressed', () => {
+  const cluster = start(['a', 'b'], 1, true)
+  const sent = () => ['a', 'b'].map((id) => cluster.counter(id, 'stream_bytes_sent_total'))
+  const total = () => sent().reduce((sum, bytes) => sum + bytes)
+  writeAll(cluster, 'a', keys('a', 1))
+  const before = total()
+  expect(before).toBeGreaterThan(64_000)
+  cluster.start('new')
+  cluster.join('new', 'a')
+  cluster.run(seconds(3))
+  expect(read(cluster, 'new')).toHaveLength(1)
+  expect(total() - before).toBeLessThan(32_000)
+})

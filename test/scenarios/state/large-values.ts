@@ -6,9 +6,9 @@ import { Cluster } from '../../../src/sim/index.ts'
 import { seconds } from '../scenario.ts'
 
 /** Real cores without checkers and compression, which would take long for so many bytes. */
-export function start(ids: readonly string[], seed = 641): Cluster {
+export function start(ids: readonly string[], seed = 641, compression = false): Cluster {
   const cluster = new Cluster({
-    ...{ seed, toldMax: 0, options: { trace: false, compression: false } },
+    ...{ seed, toldMax: 0, options: { trace: false, compression } },
     make: (config, random) => new Core(config, { random }),
   })
   cluster.form(ids)

@@ -96,10 +96,11 @@ export function forget(parts: Port, stream: StreamId): void {
   parts.exchanges.remove(stream)
 }
 
-export function write(parts: Port, { stream, purpose }: Exchange, message: Uint8Array): void {
+export function write(parts: Port, exchange: Exchange, message: Uint8Array, isRaw = false): void {
+  const { stream, purpose } = exchange
   // Compression would make the checksums of a digest longer.
   const isDigest = purpose.kind === 'push-pull' && purpose.digest !== undefined
-  const wire = isDigest ? { ...parts.wire, compression: false } : parts.wire
+  const wire = isDigest || isRaw ? { ...parts.wire, compression: false } : parts.wire
   const bytes = packStream(message, wire, { dialled: purpose.kind !== 'accepted' })
   parts.counters.add('stream_bytes_sent_total', bytes.length)
   parts.effects.push({ kind: 'write', stream, bytes })
