@@ -63,13 +63,13 @@ The file may have comments, and a comma after the last entry:
 
 \`hearsay agent --check-config\` prints every value with its source, or all errors at once. Run it with the flags and
 variables of the start. It opens no port, so it does not notice a port that is in use. It changes no file.
-It also prints the number of values in the state file, and how much of that file is unreadable. Such damage does not prevent a start,
-so use [\`--check-backup\`](state/backup.md#check-a-backup) in a script that must stop for it.
+It also prints the number of values in the state file, and how much of that file is unreadable. It fails for a [damaged file](state/backup.md#salvage-a-damaged-file), but not for an incomplete write at the end, which a crash can leave.
+To check a backup, use [\`--check-backup\`](state/backup.md#check-a-backup).
 
 | exit code | meaning |
 | --- | --- |
 | 0 | The agent can start. |
-| 1 | This machine prevents it: the data folder is in use or not writable, or an address is not of this machine. |
+| 1 | This machine prevents it: the data folder is in use, not writable or damaged, or an address is not of this machine. |
 | 2 | A setting is invalid. |
 
 ## Quotes, empty variables and encodings
