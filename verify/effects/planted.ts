@@ -116,8 +116,8 @@ export const PLANTS: readonly Plant[] = [
     name: 'records-stay-behind',
     scene: 'leave-with-jobs',
     file: 'host/coordination/leases/voter/claim-records.ts',
-    find: ', ...(isMixed() ? [] : jobs.changes(since))]',
-    replace: ']',
+    find: ' jobs: jobs.changes(since, version),',
+    replace: '',
   },
   {
     name: 'larger-batches',

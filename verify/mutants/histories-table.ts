@@ -49,8 +49,8 @@ const rows: readonly Row[] = [
     defect: 'copies no history to the seats of a new term',
     faults: [['roll', 10_000, 4000]],
     file: 'host/coordination/leases/voter/claim-records.ts',
-    find: ', ...(isMixed() ? [] : jobs.changes(since))]',
-    replace: ']',
+    find: ' jobs: jobs.changes(since, version),',
+    replace: '',
   },
   {
     name: 'aborted-run-succeeds',
