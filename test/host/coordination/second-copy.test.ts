@@ -232,3 +232,25 @@ describe('a count far below its limit', () => {
     expect(await cluster.countAfterKill()).toBe(101)
   })
 })
+
+test('a member that loses the owner right after answers beyond half of the limit goes on from that count', async () => {
+  await using cluster = await settled({ nodes: 4, options: { logger: false } })
+  const [store] = ['n1', 'n2', 'n3'].map((name) => {
+    const store = expressStore(cluster.node(name), 'login')
+    store.init({ windowMs: 3_600_000, limit: 20 })
+    return store
+  })
+  await cluster.run(3000)
+  const key = KEYS.find((key) => ownersOf(cluster, key).join() === 'n2,n3') ?? ''
+  const hit = async () => (await store?.increment(key))?.totalHits
+  const split = () => cluster.partition(['n1', 'n4'])
+  // The answers take the detour, while the copy still waits for the direct path.
+  cluster.cut('n1', 'n2')
+  cluster.cut('n2', 'n1')
+  await cluster.complete(Promise.all(Array.from({ length: 15 }, hit)).then(split))
+  expect(await cluster.complete(hit())).toBe(16)
+
+  cluster.heal()
+  await cluster.run(30_000)
+  expect(await cluster.complete(hit())).toBe(17)
+})

@@ -337,7 +337,7 @@ export class Counts {
       waitAtMost(clock, { timeoutMs: event === undefined ? 0 : HOLD_MS }, event)
     courier.handle('changes', (from, body) => {
       this.#open()
-      return this.#router.answer(body, { isHolder: this.#recalls.holds(from) })
+      return this.#router.answer(from, body, { isHolder: this.#recalls.holds(from) })
     })
     courier.handle('rows', (from, body) => this.#takeRows(from, body))
     courier.handle('meet', (_, { awaitsRows }) => {

@@ -124,6 +124,22 @@ export class KeptCounts {
     return { isCurrent, keepers: names, ...writeRow(key, row, host.clock.now()) }
   }
 
+  /**
+   * The urgent copies of wide rows that travel in the answer to these changes too. Their own message may be lost while
+   * the answer arrives, and the member would then begin at zero after it has passed most of a limit.
+   */
+  copiesFor(to: string, changes: readonly Change[]): object[] | undefined {
+    const { keepers, table, transfers } = this.#parts
+    let copyByKey: Map<string, object> | undefined
+    for (const { key } of changes) {
+      const row = transfers.owesCopy(key) && !copyByKey?.has(key) ? table.get(key) : undefined
+      if (!row?.isWide || !keepers.placement.keepersOf(key, true).includes(to)) continue
+      copyByKey ??= new Map()
+      copyByKey.set(key, this.write(key, row, to))
+    }
+    return copyByKey && [...copyByKey.values()]
+  }
+
   /** Takes what `write` has made. */
   receive(written: unknown, from: string): void {
     const { arrivals, host, keepers, transfers } = this.#parts

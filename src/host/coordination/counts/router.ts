@@ -117,7 +117,7 @@ export class Router {
   }
 
   #sendBatch(owner: string, calls: readonly Call[]): void {
-    const { courier, host, keepers, onAnswer, onCount } = this.#parts
+    const { courier, host, keepers, kept, onAnswer, onCount } = this.#parts
     const body = {
       changes: calls.map(({ change }) => writeChange(change)),
       isRepeat: calls[0]?.sinceMs !== undefined || undefined,
@@ -140,6 +140,8 @@ export class Router {
     const read = (answer: Body, isLate: boolean) => {
       const outcomes = listOf(answer.counts, calls.length).map(readOutcome)
       onAnswer(owner, answer)
+      if (answer.copies !== undefined && keepers.self.role !== 'none')
+        for (const row of listOf(answer.copies, calls.length)) kept.receive(row, owner)
       if (isLate) this.#undo(calls, outcomes)
       else end(outcomes)
     }
@@ -158,7 +160,7 @@ export class Router {
   // ---- answering --------------------------------------------------------------------------
 
   /** `others` has the statuses of the owners that the sender has not chosen. */
-  answer(body: Body, news: object): object | Promise<object> {
+  answer(from: string, body: Body, news: object): object | Promise<object> {
     const { host, keepers, kept, onApply, onDispute, quietMs } = this.#parts
     const changes = listOf(body.changes, BATCH_CHANGES_MAX).map(readChange)
     const now = host.clock.now()
@@ -176,10 +178,12 @@ export class Router {
       else if (owner !== undefined) disputed.add(owner)
       return writeOutcome(undefined)
     })
-    if (waits.size + disputed.size === 0) return { counts, ...news }
+    const copies = kept.copiesFor(from, changes)
+    if (waits.size + disputed.size === 0) return { counts, copies, ...news }
     for (const owner of disputed) waits.add(onDispute(owner))
     const answer = () => ({
       counts,
+      copies,
       others: [...disputed].map((name) => keepers.statusOf(name)),
       ...news,
     })

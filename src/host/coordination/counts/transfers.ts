@@ -66,6 +66,11 @@ export class Transfers {
     }
   }
 
+  /** Whether an urgent copy of this key has yet to leave. */
+  owesCopy(key: string): boolean {
+    return this.#urgent.has(key)
+  }
+
   /** Sends all copies now. Resolves when their members have answered. */
   flush(): Promise<unknown> {
     return this.#copyAll(this.#gathered)
