@@ -1,6 +1,7 @@
 // A free lock asks only a quorum of the voters, and the others when one of those is late.
 
-import { expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
+import type { SimCluster } from '../../../src/testing/index.ts'
 import { messagesOf, settled } from './rig.ts'
 
 /** These have all orders of three seats. */
@@ -48,4 +49,38 @@ test('a call waits without messages for a holder whose bid has left the deputy o
   expect(messagesOf(cluster) - before).toBe(0)
   for (const { release } of held) await release()
   await cluster.complete(waiting, { withinMs: 100 })
+})
+
+describe("with splitBrain: 'allow', the quorum 'majority'", () => {
+  const claim = (cluster: SimCluster) =>
+    cluster.complete(cluster.node('n1').claim('key', { quorum: 'majority', ttlMs: 60_000 }))
+
+  async function withWorkers(nodes: number, workers: readonly string[]) {
+    const cluster = await settled({ nodes, splitBrain: 'allow', options: { logger: false } })
+    for (const name of workers) cluster.start(name, { outboundOnly: true })
+    await cluster.run(5000)
+    return cluster
+  }
+
+  test('does not count the workers that have failed', async () => {
+    await using cluster = await withWorkers(1, ['w1', 'w2'])
+    for (const name of ['w1', 'w2']) cluster.kill(name)
+    await cluster.run(30_000)
+    expect(await claim(cluster)).toBe(true)
+  })
+
+  test.for([true, false])(
+    'counts the other members that have failed; new workers replace the failed ones: %s',
+    async (areReplaced) => {
+      await using cluster = await withWorkers(3, ['w1', 'w2'])
+      for (const name of ['w1', 'w2']) cluster.kill(name)
+      await cluster.run(30_000)
+      for (const name of areReplaced ? ['w3', 'w4'] : [])
+        cluster.start(name, { outboundOnly: true })
+      await cluster.run(5000)
+      for (const name of ['n2', 'n3']) cluster.kill(name)
+      await cluster.run(30_000)
+      await expect(claim(cluster)).rejects.toMatchObject({ code: 'HEARSAY_NO_QUORUM' })
+    },
+  )
 })

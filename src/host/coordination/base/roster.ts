@@ -34,6 +34,8 @@ export class Roster {
   metMs: Millis = Number.NEGATIVE_INFINITY
   readonly #parts: RosterParts
   readonly #leaves = new Set<string>()
+  /** The members that this node has seen fail, and that no new one has replaced. */
+  readonly #failed = { leaves: new Set<string>(), others: new Set<string>() }
   /** The members whose meta has no room for a boot id. */
   readonly #lackingRoom = new Set<string>()
   readonly #bootIdByName = new Map<string, string>()
@@ -69,7 +71,10 @@ export class Roster {
 
   /** The number of members that accept connections. Unlike `names`, it includes those that have failed. */
   get size(): number {
-    return this.#parts.machine.clusterSize - this.#leaves.size
+    const { leaves, others } = this.#failed
+    const most = this.#parts.machine.clusterSize - this.#leaves.size
+    // The cluster size may have ceased to count a failed leaf. Subtracting it again must not hide another member.
+    return Math.min(most, Math.max(most - leaves.size, this.#names.size + others.size))
   }
 
   get ownAddress(): string {
@@ -136,9 +141,25 @@ export class Roster {
     const { clock, selfName } = this.#parts
     if (name !== selfName && !Number.isFinite(this.metMs)) this.metMs = clock.now()
     if (name === selfName) this.#ownAddress = undefined
+    this.#followFailures(member)
     this.#classify(member)
     if (include(this.#names, name, mayKeep(member))) this.#rendezvous = undefined
     return this.#readBootId(member, change)
+  }
+
+  /** Any new member may take the place of a failed leaf in the cluster size. So a doubt makes `size` too high, not too low. */
+  #followFailures(member: MemberView): void {
+    const { name, status } = member
+    const { leaves, others } = this.#failed
+    const wasLiving = this.#leaves.has(name) || this.#names.has(name)
+    if (status === 'dead') {
+      if (wasLiving) (this.#leaves.has(name) ? leaves : others).add(name)
+      return
+    }
+    const hadFailed = leaves.delete(name) || others.delete(name)
+    if (hadFailed || wasLiving || !member.hearsay || !isLiving(member)) return
+    dropOldest(leaves)
+    if (mayKeep(member)) dropOldest(others)
   }
 
   #classify(member: MemberView): void {
@@ -162,6 +183,11 @@ export class Roster {
 /** Returns whether the set has changed. */
 function include(names: Set<string>, name: string, isIncluded: boolean): boolean {
   return isIncluded ? names.size < names.add(name).size : names.delete(name)
+}
+
+function dropOldest(names: Set<string>): void {
+  const [oldest] = names
+  if (oldest !== undefined) names.delete(oldest)
 }
 
 export function mayKeep(view: MemberView): boolean {
