@@ -29,6 +29,8 @@ const ANSWERED_MS = 1000
 const LATE_MS = 200
 /** From this delay on, jitter alone can make a member late for a moment, and requests then avoid it. */
 const JITTER_DELAY_MS = 20
+/** A caller skips a late member until so many trials were quick, however old its other times are. */
+const TRIALS = 2
 
 /** A period in which a process has the handler. */
 interface Offer {
@@ -49,6 +51,7 @@ interface Round {
 
 /** A round whose calls did not go to the members in turn. */
 interface Uneven {
+  readonly round: Round
   readonly call: Call<Message>
   readonly what: string
 }
@@ -115,12 +118,20 @@ export const routes: MakeWorkload = (world, random) => {
         }
         checkChoice(world, offers, round, uneven)
       }
-      // Each caller judges lateness by itself, so jitter excuses one round of each.
-      const excusable = new Set(world.plan.delayMs >= JITTER_DELAY_MS ? world.runs : [])
-      for (const { call, what } of uneven)
-        if (!excusable.delete(call.run)) world.report('delivery', call, what)
+      const excused = world.plan.delayMs >= JITTER_DELAY_MS ? excusedByJitter(rounds, uneven) : []
+      for (const { round, call, what } of uneven)
+        if (!excused.includes(round)) world.report('delivery', call, what)
     },
   }
+}
+
+/** Each caller judges lateness by itself. So jitter excuses the first uneven round of each, and the next ones, which have its trials. */
+function excusedByJitter(rounds: readonly Round[], uneven: readonly Uneven[]): readonly Round[] {
+  return [...Map.groupBy(uneven, ({ call }) => call.run)].flatMap(([run, [first]]) => {
+    const own = rounds.filter(({ calls }) => calls.length > 1 && calls[0]?.run === run)
+    const at = own.indexOf((first as Uneven).round)
+    return own.slice(at, at + 1 + TRIALS)
+  })
 }
 
 function checkOutcome(world: World, call: Call<Message>, runner: Run | undefined): void {
@@ -203,7 +214,7 @@ function checkChoice(world: World, offers: readonly Offer[], round: Round, uneve
     world.judge('requests are spread')
     const shares = steady.map((name) => froms.filter((from) => from === name).length)
     if (Math.max(...shares) - Math.min(...shares) > 1)
-      uneven.push({ call, what: `reaches ${froms} among ${steady}` })
+      uneven.push({ round, call, what: `reaches ${froms} among ${steady}` })
   }
 }
 
