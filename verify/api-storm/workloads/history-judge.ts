@@ -8,7 +8,7 @@ import type { JobHistory, JobRun } from 'hearsay/once'
 import { isShort } from '../outages.ts'
 import { type Call, causeOf, NEVER, ORIGIN_MS, type Run, votes, type World } from '../world.ts'
 import { RECORD_MS } from './conditions.ts'
-import { endsInSilence, hasCouncil, mayLoseHistory } from './council.ts'
+import { endsInSilence, hasCouncil, leaseWaitMs, mayLoseHistory } from './council.ts'
 import { ghostsIn } from './detection.ts'
 
 type Result = JobRun['result']
@@ -196,6 +196,9 @@ class Answer {
     )
     // Without the council, a member cannot tell lost hosts from a partition, behind which the run may have ended.
     if (endsInSilence(world, run) && !hasCouncil(world, run.exitMs, settledMs)) return false
+    // The council is also missing while a roll call waits for the leases of killed workers.
+    const waitMs = leaseWaitMs(world, run.stopMs)
+    if (waitMs > 0 && atMs <= run.stopMs + waitMs + this.#reportMs) return false
     if (this.#read.failed.includes(run.name) && !hasSuccessor) return true
     const freeMs = run.exitMs + LEASE_MS + 2 * this.#reportMs
     const isAwaited = this.#job.ticks.some(
