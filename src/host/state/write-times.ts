@@ -90,10 +90,12 @@ export class WriteTimes {
       if (leads.some(({ ms = 0, roundTripMs }) => ms > roundTripMs)) return true
       const deciding = decidingOf(leads, writer)
       if (deciding.length > 0 && deciding.every(({ ms }) => ms === 0)) return false
-      if (deciding.some(({ ms }) => ms)) {
-        if (++measured === ROUNDS_MAX) return true
-        continue
-      }
+      const isClose = deciding.some(({ ms }) => ms)
+      if (isClose && ++measured < ROUNDS_MAX) continue
+      if (isClose && deciding[0]?.from === writer) return true
+      // At another member, a reaction to the delete can have such a small lead too.
+      if (isClose && !members.has(writer))
+        leads.push({ from: writer, isSilent: links.canReach(writer), roundTripMs: 0 })
       const mayAnswer = ({ from, isSilent }: Lead) => isSilent && links.isLivingPeer(from)
       if (!leads.some(mayAnswer) || rest().timeoutMs === 0) throw unanswered(leads)
       await pause(clock, RETRY_MS)

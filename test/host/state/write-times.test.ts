@@ -1,0 +1,53 @@
+// Whether a write that a delete has missed came before its call, when its lead is shorter than a round trip.
+
+import { expect, test } from 'vitest'
+import { WriteTimes, type WriteTimesParts } from '../../../src/host/state/write-times.ts'
+import { ManualClock } from '../../../src/testing/index.ts'
+
+const ROUND_TRIP_MS = 60
+const write = { name: 'writer', channel: 1, generation: 1, version: 1 }
+
+/** `holder` reports a lead of 20 ms. The writer reports its own, from `answersAtMs` on; without it, the writer has failed. */
+async function verdictOf(writer?: {
+  leadMs: number
+  answersAtMs: number
+}): Promise<boolean | string> {
+  const clock = new ManualClock(0)
+  const request = async (to: string) => {
+    clock.jump(ROUND_TRIP_MS)
+    return { text: JSON.stringify([to === 'writer' ? writer?.leadMs : 20]) }
+  }
+  const paths = {
+    isLate: () => clock.now() < (writer?.answersAtMs ?? 0),
+    unlessDoubted: (_: string, asking: unknown) => asking,
+  }
+  const isLivingPeer = (name: string) => name === 'holder' || writer !== undefined
+  const parts = { clock, request, onRequest() {}, reads: { marks: () => [] } }
+  const links = { paths, isLivingPeer, canReach: () => true }
+  const times = new WriteTimes({ ...parts, links } as unknown as WriteTimesParts)
+  const rest = () => ({ timeoutMs: Math.max(0, 5000 - clock.now()) })
+  let verdict: boolean | string | undefined
+  void times
+    .isEarlier({ slotKey: 'key', write, call: times.now() }, ['holder'], rest)
+    .catch(({ message }) => message)
+    .then((one) => (verdict = one))
+  while (verdict === undefined) {
+    await new Promise(setImmediate)
+    clock.run(100)
+  }
+  return verdict
+}
+
+test.each([
+  [0, false],
+  [20, true],
+])('a late writer with a lead of %i ms decides, and not the holder', async (leadMs, isEarlier) => {
+  expect(await verdictOf({ leadMs, answersAtMs: 1000 })).toBe(isEarlier)
+})
+
+test.each([
+  ['has failed', undefined],
+  ['stays silent', { leadMs: 0, answersAtMs: 60_000 }],
+])('the delete rejects if the writer %s', async (_, writer) => {
+  expect(await verdictOf(writer)).toContain('writer gave no answer')
+})
