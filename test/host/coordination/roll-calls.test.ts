@@ -1,7 +1,7 @@
 // A roll call founds no second council, and grants no key that a silent member may still hold.
 
 import { expect, onTestFinished, test, vi } from 'vitest'
-import type { SimCluster } from '../../../src/testing/index.ts'
+import { type SimCluster, simCluster } from '../../../src/testing/index.ts'
 import { VirtualNodes } from '../../../src/testing/sim-cluster/virtual-nodes.ts'
 import { type Run, recordedJob, seatsOf, settled } from './rig.ts'
 
@@ -128,3 +128,16 @@ test.for([
     expect(await cluster.complete(next)).toBeGreaterThan(killedMs)
   },
 )
+
+test.each([
+  ['alone', ['n2']],
+  ['together with the service', ['n1', 'n2']],
+])('the worker of a single service gets its first lock at once, %s', async (_, callers) => {
+  const optionsOf = (name: string) => ({ outboundOnly: name === 'n2', ...options })
+  await using cluster = await simCluster({ nodes: 2, delayMs: 20, options: optionsOf })
+  const startMs = cluster.nowMs
+  await cluster.complete(
+    Promise.all(callers.map((name) => cluster.node(name).lock(name, () => {}))),
+  )
+  expect(cluster.nowMs - startMs).toBeLessThan(1500)
+})

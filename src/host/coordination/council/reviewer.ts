@@ -103,11 +103,13 @@ export class Reviewer {
 
   /**
    * Another member misses the council, and may lack the right to act: only seats ask the store, and among many only
-   * seats and registrars call the roll.
+   * seats and registrars call the roll. A leaf never does, and the only other member has had no reason to.
    */
   takeDoubt(): void {
-    const mayAct = this.#host.roster.isFew
-      ? this.#isSeat && this.#term?.tie !== undefined
+    const { isFew, isLeafAmongOthers, hasOthers } = this.#host.roster
+    const isOnlyFounder = this.#term === undefined && !hasOthers && !isLeafAmongOthers
+    const mayAct = isFew
+      ? isOnlyFounder || (this.#isSeat && this.#term?.tie !== undefined)
       : this.#mayCallRoll
     if (!mayAct || this.#isReviewing) return
     this.#doubts = true

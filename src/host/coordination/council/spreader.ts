@@ -31,7 +31,7 @@ export class Spreader {
   /** Informs those of these members that live, and then all members, or among many the registrars. */
   spread(first: readonly string[] = []): void {
     const { roster } = this.#host
-    for (const name of first) if (roster.lives(name)) this.inform(name)
+    for (const name of first) if (roster.lives(name) || roster.leaves.has(name)) this.inform(name)
     for (const name of roster.isFew ? roster.names : registrarsOf(this.#host)) this.inform(name)
   }
 
