@@ -3,6 +3,7 @@
 import { expect, test } from 'vitest'
 import type { Change } from '../../../src/host/coordination/counts/changes.ts'
 import {
+  emptyRow,
   mergeRow,
   readRow,
   seal,
@@ -170,4 +171,11 @@ test('a count that moves a hundred times keeps its hits and a bounded size', () 
     expect(deliver(table).hits).toBe(hits)
   }
   expect(table.get('tea')?.tallies).toHaveLength(32)
+})
+
+test('a merged row with more tallies than the stored format holds in one list keeps all its hits', () => {
+  const tallies = Array.from({ length: 70 }, (_, at) => [`${at}`, 1, 2] as const)
+  const written = writeRow('tea', { ...emptyRow(), state: 'counting', tallies }, 0)
+  expect(written.shares).toHaveLength(32)
+  expect(readRow(JSON.parse(JSON.stringify(written)), 0)[1]).toMatchObject({ hits: 140, tallies })
 })

@@ -48,6 +48,8 @@ export type Merged = 'equal' | 'ahead' | 'both'
 
 /** Beyond this number, the hits of the oldest tally become part of the newest. */
 const TALLIES_MAX = 32
+/** The storage merges rows without folding them. Its format has room for `TALLIES_MAX`, so the others lie beside those. */
+const OLDER_MAX = 1024
 const NO_TALLIES: readonly Tally[] = []
 /** A record needs an end, also that of a permanent block. */
 const KEPT_MS_MAX = 100 * 365 * 86_400_000
@@ -97,6 +99,7 @@ export function writeRow(key: string, row: CountRow, now: Millis) {
   const { limit, stamp, state, tallies } = row
   const keptMs = Math.ceil(Math.min(row.untilMs - now, KEPT_MS_MAX))
   const isWide = row.isWide || undefined
+  const older = tallies.length > TALLIES_MAX ? tallies.slice(0, -TALLIES_MAX) : undefined
   return {
     key,
     leftMs: leftMsOf(row.endMs, now),
@@ -105,18 +108,31 @@ export function writeRow(key: string, row: CountRow, now: Millis) {
     limit,
     stamp,
     isWide,
-    shares: tallies,
+    shares: older ? tallies.slice(older.length) : tallies,
+    older,
   }
 }
 
 /** Throws if the value is not a row. */
 export function readRow(value: unknown, now: Millis): readonly [key: string, row: CountRow] {
-  const { key, leftMs, keptMs, state, limit = 0, stamp, isWide, shares } = fieldsOf(value)
+  const {
+    key,
+    leftMs,
+    keptMs,
+    state,
+    limit = 0,
+    stamp,
+    isWide,
+    shares,
+    older = [],
+  } = fieldsOf(value)
   const row = emptyRow()
-  row.tallies = listOf(shares, 2 * TALLIES_MAX).map((tally) => {
-    const [id, version, hits] = listOf(tally, 3)
-    return [textOf(id), numberOf(version), numberOf(hits)]
-  })
+  row.tallies = listOf(older, OLDER_MAX)
+    .concat(listOf(shares, TALLIES_MAX))
+    .map((tally) => {
+      const [id, version, hits] = listOf(tally, 3)
+      return [textOf(id), numberOf(version), numberOf(hits)]
+    })
   row.hits = sumOf(row.tallies)
   row.endMs = leftMs === -1 ? Number.POSITIVE_INFINITY : now + numberOf(leftMs)
   row.untilMs = Math.max(row.endMs, now + numberOf(keptMs))
