@@ -113,7 +113,7 @@ function receiveChunk(parts: PullParts<Uses>, name: string, message: StreamMessa
   const { pulls } = parts.state
   const payload = message.kind === 'userStream' ? message.payload : EMPTY
   const chunk = isBy(parts.members, name, payload)
-    ? decodeStateMessage(withoutAuthor(payload))
+    ? decodeStateMessage(withoutAuthor(payload, true))
     : 'stranger'
   if (typeof chunk === 'string' || chunk.kind !== 'chunk') {
     pulls.end(name)

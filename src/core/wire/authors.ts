@@ -47,13 +47,13 @@ export function authorIn(payload: Uint8Array): Author | undefined {
   return { name: reader.u32(), home: reader.u32() }
 }
 
-/** A user message without its author. */
-export function withoutAuthor(payload: Uint8Array): Uint8Array {
+/** A user message without its author. With `isSpent`, it takes over the memory of the payload. */
+export function withoutAuthor(payload: Uint8Array, isSpent = false): Uint8Array {
   if (authorIn(payload) === undefined) return payload
   const type = (payload[1] ?? 0) & ~NAMED
   if (type === 0) return copyBytes(payload, AUTHOR_BYTES_MAX)
   // The first two bytes of the copy are the end of the author.
-  const message = copyBytes(payload, AUTHOR_BYTES)
+  const message = isSpent ? payload.subarray(AUTHOR_BYTES) : copyBytes(payload, AUTHOR_BYTES)
   message[0] = OWN_TAG
   message[1] = type
   return message

@@ -109,6 +109,11 @@ const HIDES_LEASES = 4
 /** Encodes one delta; several may follow each other. */
 export function encodeDelta(delta: Delta): Uint8Array {
   const writer = borrowWriter()
+  writeDelta(writer, delta)
+  return writer.take()
+}
+
+function writeDelta(writer: ByteWriter, delta: Delta): void {
   const { above, upTo, aboveGaps, entries, emptyDay } = delta
   writeName(writer, delta.name)
   writeVarint(writer, delta.generation)
@@ -120,7 +125,6 @@ export function encodeDelta(delta: Delta): Uint8Array {
   writeRange(writer, delta, 0)
   writeList(writer, aboveGaps, (_, range, last) => writeRange(writer, range, last?.upTo ?? upTo))
   writeList(writer, entries, (_, entry, last) => writeEntry(writer, entry, last?.version ?? above))
-  return writer.take()
 }
 
 /** About the most bytes of a delta besides its name, ranges above gaps and entries. */
@@ -142,8 +146,10 @@ export function writeEntry(writer: ByteWriter, entry: StateEntry, lastVersion: n
 }
 
 /** Writes encoded deltas, their number first. */
-export function writeDeltas(writer: ByteWriter, deltas: readonly Uint8Array[]): void {
-  writeList(writer, deltas, (_, delta) => writer.raw(delta))
+export function writeDeltas(writer: ByteWriter, deltas: readonly (Uint8Array | Delta)[]): void {
+  writeList(writer, deltas, (_, one) =>
+    'generation' in one ? writeDelta(writer, one) : writer.raw(one),
+  )
 }
 
 /** Reads what `writeDeltas` wrote. */

@@ -72,7 +72,7 @@ export function encodePull(pull: Omit<StatePull, 'kind'>): Uint8Array {
 /** Encodes a part of the requested state from encoded deltas. */
 export function encodeChunk(
   { acknowledged, more, isCut, goesOn }: Omit<StateChunk, 'kind' | 'deltas'>,
-  deltas: readonly Uint8Array[],
+  deltas: readonly (Uint8Array | Delta)[],
 ): Uint8Array {
   const writer = beginFrame(TYPE.chunk)
   writer.u8((more ? 1 : 0) + (isCut ? 2 : 0) + (goesOn ? 4 : 0))

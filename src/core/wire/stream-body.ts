@@ -64,6 +64,7 @@ export class RescanBudget {
 
 export class BodyReader {
   readonly #nodesMax: number
+  readonly #isAnswer: boolean
   readonly #reader = new ByteReader()
   readonly #rescans = new RescanBudget()
   #phase: 'type' | 'nodes' | 'payload' = 'type'
@@ -75,7 +76,8 @@ export class BodyReader {
   #join = false
   readonly #nodes: NodeState[] = []
 
-  constructor(nodesMax: number) {
+  constructor(nodesMax: number, isAnswer: boolean) {
+    this.#isAnswer = isAnswer
     this.#nodesMax = Math.min(nodesMax, PUSH_PULL_NODES_HARD_MAX)
   }
 
@@ -193,7 +195,9 @@ export class BodyReader {
     const from = input.from + this.#consumed
     const to = from + this.#payloadLength
     if (to > input.to) return this.#missing(input)
-    const payload = copyBytes(input.bytes, from, to)
+    // An answer never reaches the application, so it needs no memory of its own.
+    const isLent = this.#isAnswer && this.#tag === TAG.user
+    const payload = isLent ? input.bytes.subarray(from, to) : copyBytes(input.bytes, from, to)
     this.#consume(input, to)
     return { kind: 'message', message: this.#messageWith(payload) }
   }

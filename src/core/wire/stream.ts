@@ -88,7 +88,7 @@ export class StreamReader {
     this.#settings = settings
     this.#options = options
     this.#labelHeader = labelHeader(settings.label)
-    this.#body = new BodyReader(options.nodesMax)
+    this.#body = new BodyReader(options.nodesMax, options.dialled)
   }
 
   /** About the memory of this exchange. It counts towards the limit of all streams. */
@@ -272,7 +272,9 @@ export class StreamReader {
   #makeRoom(count: number): void {
     const unread = this.#bytes.subarray(this.#from, this.#to)
     const needed = unread.length + count
-    const target = needed * 2 > this.#bytes.length ? new Uint8Array(needed * 2) : this.#bytes
+    // Most messages arrive in one piece.
+    const wanted = this.#bytes === EMPTY ? needed : needed * 2
+    const target = wanted > this.#bytes.length ? new Uint8Array(wanted) : this.#bytes
     target.set(unread)
     this.#bytes = target
     this.#from = 0
