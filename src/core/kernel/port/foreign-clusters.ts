@@ -52,7 +52,7 @@ export function silenceText({ label: ourLabel, keyring }: WireSettings): string 
     keyring?.primary !== undefined
       ? 'its key differs, or it has none'
       : 'it has a key, and this node has none'
-  return `it closed the connection without an answer: ${label}, or ${key}`
+  return `it closed the connection without an answer: ${label}, or ${key}, or it is overloaded`
 }
 
 /** Says why we cannot decrypt an answer. */
