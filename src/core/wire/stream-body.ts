@@ -197,7 +197,10 @@ export class BodyReader {
     if (to > input.to) return this.#missing(input)
     // An answer never reaches the application, so it needs no memory of its own.
     const isLent = this.#isAnswer && this.#tag === TAG.user
-    const payload = isLent ? input.bytes.subarray(from, to) : copyBytes(input.bytes, from, to)
+    const { buffer, byteOffset } = input.bytes
+    const payload = isLent
+      ? new Uint8Array(buffer, byteOffset + from, to - from)
+      : copyBytes(input.bytes, from, to)
     this.#consume(input, to)
     return { kind: 'message', message: this.#messageWith(payload) }
   }
