@@ -6,7 +6,7 @@ import type { MemberChange } from './base/part.ts'
 import { TRACE_EVENT } from './base/trace-event.ts'
 import { memberEvent } from './messaging/events/node-events.ts'
 
-/** A text that is joined for each of a million changes would be hashed anew each time. */
+/** The event names are constants, because V8 would have to hash a concatenated name again for each event. */
 const EVENT_OF = {
   join: 'member-join',
   update: 'member-update',

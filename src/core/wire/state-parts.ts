@@ -145,7 +145,7 @@ export function writeEntry(writer: ByteWriter, entry: StateEntry, lastVersion: n
   if (kind === 'set') writeBytes(writer, value)
 }
 
-/** Writes encoded deltas, their number first. */
+/** Writes the number of deltas, and then each of them. A delta may already be encoded. */
 export function writeDeltas(writer: ByteWriter, deltas: readonly (Uint8Array | Delta)[]): void {
   writeList(writer, deltas, (_, one) =>
     'generation' in one ? writeDelta(writer, one) : writer.raw(one),

@@ -69,7 +69,7 @@ export function encodePull(pull: Omit<StatePull, 'kind'>): Uint8Array {
   return endFrame(writer)
 }
 
-/** Encodes a part of the requested state from encoded deltas. */
+/** Encodes a part of the requested state. A delta may already be encoded. */
 export function encodeChunk(
   { acknowledged, more, isCut, goesOn }: Omit<StateChunk, 'kind' | 'deltas'>,
   deltas: readonly (Uint8Array | Delta)[],

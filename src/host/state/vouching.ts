@@ -262,7 +262,10 @@ export class Search {
     return idle.sort(([, one], [, other]) => one.round - other.round)
   }
 
-  /** The members that have been asked, and new ones until `FEW` and an earlier name are not silent. */
+  /**
+   * Whom to ask in a large cluster: those already asked that are not silent, and new ones up to the wanted number.
+   * That number grows from one to `FEW`, and is `FEW` after a no. From then on, one of them has an earlier name.
+   */
   #fewOf(living: readonly Named[]): Named[] {
     // The table lists the older members first, and as a rule one of them is enough.
     const older = living.slice(0, living.length >> 1)

@@ -98,7 +98,7 @@ export class PacedQueue {
     this.#listener.onIterationEnd?.()
   }
 
-  /** Returns the time of its end. */
+  /** Makes a batch of the calls that are due, and returns the last time that it read from the clock. */
   #makeCalls(untilMs: Millis): Millis {
     const [clock, due, startMs] = [this.#clock, this.#due, this.#clock.now()]
     let [calls, nowMs] = [0, startMs]

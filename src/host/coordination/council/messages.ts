@@ -35,8 +35,9 @@ export interface Rows {
   readonly jobs?: readonly unknown[] | undefined
 }
 
-/** What has changed after a version of a table, up to `version`. */
+/** One batch of the claims and job records that have changed since the version that the request named. */
 export interface Page extends Rows {
+  /** The version of the table that this batch reaches. The next request continues from it. */
   readonly version: number
 }
 

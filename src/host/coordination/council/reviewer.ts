@@ -36,7 +36,10 @@ const EARLY_REGISTRY_MS = 1000
 const QUIET_MS = 3000
 /** The time for each member that a registrar leaves to the first roll call of the one before it. */
 const TURN_MS_PER_MEMBER = 30
-/** The choice of seats reads the whole table. In a crowd, a sound term is compared with it after this time for each member. */
+/**
+ * Choosing seats reads the whole member table. So in a large cluster, the check whether a working term still has the
+ * right seats is delayed by this time, multiplied by the number of members.
+ */
 const UPKEEP_MS_PER_MEMBER = 3
 /** Seats that the seeds have not listed yet are looked up again, at pauses between these. */
 const UNLISTED_MS_MIN = 5000
@@ -103,7 +106,8 @@ export class Reviewer {
 
   /**
    * Another member misses the council, and may lack the right to act: only seats ask the store, and among many only
-   * seats and registrars call the roll. A leaf never does, and the only other member has had no reason to.
+   * seats and registrars call the roll. An outbound-only member never calls it. So if all other members are
+   * outbound-only, this one founds the council for them, even if it has needed none itself.
    */
   takeDoubt(): void {
     const { isFew, isLeafAmongOthers, hasOthers } = this.#host.roster

@@ -48,7 +48,10 @@ export type Merged = 'equal' | 'ahead' | 'both'
 
 /** Beyond this number, the hits of the oldest tally become part of the newest. */
 const TALLIES_MAX = 32
-/** The storage merges rows without folding them. Its format has room for `TALLIES_MAX`, so the others lie beside those. */
+/**
+ * A row that the storage has merged can have more than `TALLIES_MAX` tallies. The stored field `shares` holds only that
+ * many, so the rest go into the field `older`, up to this number.
+ */
 const OLDER_MAX = 1024
 const NO_TALLIES: readonly Tally[] = []
 /** A record needs an end, also that of a permanent block. */
