@@ -177,3 +177,15 @@ test('a time that a changed schedule has left out is not made up', async () => {
   await rig.until(11)
   expect([rig.runs, rig.said('missed')]).toEqual([[0, 5, 10], []])
 })
+
+test('each tick that has waited for the end of a partition runs, in whatever order they get their keys', async () => {
+  const rig = await steadyRig(3)
+  rig.schedule(rig.cluster.node('n3'), 1 / 16)
+  await rig.until(0.1)
+  rig.cluster.partition(['n3'])
+  await rig.until(2.1)
+  rig.cluster.heal()
+  await rig.until(3.01)
+  const planned = Array.from({ length: 49 }, (_, at) => at / 16)
+  expect(rig.runs.toSorted((one, other) => one - other)).toEqual(planned)
+})
