@@ -25,7 +25,7 @@ import type { JoinGate } from '../messaging/messages/join-gate.ts'
 import type { NewestSlots } from './newest-slots.ts'
 import { NOTHING_DONE, placeOf, type SharedWrite, titleOf } from './shared-space.ts'
 import type { StateAsker } from './state-commands.ts'
-import { type Moment, WriteTimes, type WriteTimesParts } from './write-times.ts'
+import type { Moment, WriteTimes, WriteTimesParts } from './write-times.ts'
 
 /** A `clear` catches up with half of the others, but at most so many. It counts them again after this time. */
 const PEERS_MAX = 8
@@ -48,10 +48,10 @@ export class Deletes {
   readonly #newest: NewestSlots
   readonly #times: WriteTimes
 
-  constructor(parts: DeletesParts, newest: NewestSlots) {
+  constructor(parts: DeletesParts, newest: NewestSlots, times: WriteTimes) {
     this.#parts = parts
     this.#newest = newest
-    this.#times = new WriteTimes(parts)
+    this.#times = times
   }
 
   /** Before this node is ready, the call counts as made when it is. */

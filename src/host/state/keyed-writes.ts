@@ -8,7 +8,7 @@ import type { WriteOptions, Written } from '../api/shared-kinds-api.ts'
 import { livingWaitMs } from '../base/async/effect-calls.ts'
 import type { BindContext } from '../base/async/listeners.ts'
 import { OpenListeners } from '../base/async/open-listeners.ts'
-import { type Settle, wait } from '../base/async/waiting.ts'
+import { type Settle, WaitGroup, wait } from '../base/async/waiting.ts'
 import { CallTable } from '../base/call-table.ts'
 import { namedError } from '../base/named-error.ts'
 import type { NodeLimits } from '../network/links/limits.ts'
@@ -16,6 +16,7 @@ import { Deletes, type DeletesParts } from './deletes.ts'
 import { NewestSlots, type NewestSlotsParts } from './newest-slots.ts'
 import { NOTHING_DONE, placeOf, type SharedWrite, titleOf } from './shared-space.ts'
 import type { StateAsker } from './state-commands.ts'
+import { WriteTimes } from './write-times.ts'
 
 export interface KeyedWritesParts
   extends DeletesParts,
@@ -39,6 +40,8 @@ interface Turn {
 
 export class KeyedWrites {
   readonly newest: NewestSlots
+  /** The waits for answers of other members, which end with the node. */
+  readonly waits: WaitGroup
   readonly #parts: KeyedWritesParts
   readonly #calls: CallTable
   readonly #turnsBySlot = new Map<string, Set<Turn>>()
@@ -47,8 +50,9 @@ export class KeyedWrites {
   constructor(parts: KeyedWritesParts) {
     this.#parts = parts
     this.#calls = new CallTable(parts.limits, 'write with acks')
-    this.newest = new NewestSlots(parts)
-    this.#deletes = new Deletes(parts, this.newest)
+    this.waits = new WaitGroup(parts.clock)
+    this.newest = new NewestSlots(parts, this.waits)
+    this.#deletes = new Deletes(parts, this.newest, new WriteTimes(parts, this.waits))
   }
 
   readonly write = (write: SharedWrite): Promise<Written> => {

@@ -9,7 +9,7 @@ import type { Millis, SlotPlace, StateReads, WriteMark } from '../../core/index.
 import { HearsayError, slotKey, slotPlace } from '../../core/index.ts'
 import type { NodeMessages } from '../api/messages-api.ts'
 import type { Waiting } from '../api/waiting-api.ts'
-import { remaining, type Settle, wait } from '../base/async/waiting.ts'
+import { remaining, type Settle, type WaitGroup, wait } from '../base/async/waiting.ts'
 import type { Clock } from '../base/clock.ts'
 import { listOf, textOf } from '../base/fields.ts'
 import { type EarlierWrites, feedOf, readMark } from '../messaging/messages/earlier-writes.ts'
@@ -42,12 +42,14 @@ export type Answer = { readonly from: string; readonly marks: readonly WriteMark
 
 export class NewestSlots {
   readonly #parts: NewestSlotsParts
+  readonly #waits: WaitGroup
   /** Each judges an open question again. */
   readonly #judges = new Set<() => void>()
   #batch: Batch | undefined
 
-  constructor(parts: NewestSlotsParts) {
+  constructor(parts: NewestSlotsParts, waits: WaitGroup) {
     this.#parts = parts
+    this.#waits = waits
     parts.onRequest(REQUEST, ({ text }) => {
       const keys = listOf(JSON.parse(text), KEYS_MAX).map((key) => textOf(key, KEY_LENGTH_MAX))
       return JSON.stringify(this.#marksOf(keys.flatMap((key) => slotPlace(key) ?? [])))
@@ -128,7 +130,8 @@ export class NewestSlots {
       }
     }
     const late = () => `${[...silent].join(', ')} gave no answer; check their load and the network`
-    return wait({ clock, waiting: rest(), what: 'asking for earlier writes', late, begin })
+    const what = 'asking for earlier writes'
+    return wait({ clock, waiting: rest(), what, late, begin, group: this.#waits })
   }
 
   /** In a large cluster, each node asks the names that follow its own. */

@@ -91,11 +91,12 @@ export class StateOfNode implements Part {
     this.#shared.keyed.newest.membersChanged()
   }
 
-  /** Ends all watches. Calls of `ready` that wait for a key reject with `why`. */
+  /** Ends all watches. Calls that wait for a key or for other members reject with `why`. */
   close(why: Error): void {
     this.#whyEnded = why
     this.#own.watchers.close()
     this.#shared.watchers.close()
+    this.#shared.keyed.waits.end(why)
   }
 
   counters(): Readonly<Record<string, number>> {

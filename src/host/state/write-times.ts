@@ -16,7 +16,7 @@ import {
 } from '../../core/index.ts'
 import type { NodeMessages } from '../api/messages-api.ts'
 import type { Waiting } from '../api/waiting-api.ts'
-import { pause, RESOLVED } from '../base/async/waiting.ts'
+import { RESOLVED, type WaitGroup } from '../base/async/waiting.ts'
 import type { Clock } from '../base/clock.ts'
 import { fieldsOf, listOf, numberOf, textOf } from '../base/fields.ts'
 import { codeOf } from '../base/thrown.ts'
@@ -64,10 +64,12 @@ interface Batch {
 
 export class WriteTimes {
   readonly #parts: WriteTimesParts
+  readonly #waits: WaitGroup
   readonly #batchByMember = new Map<string, Batch>()
 
-  constructor(parts: WriteTimesParts) {
+  constructor(parts: WriteTimesParts, waits: WaitGroup) {
     this.#parts = parts
+    this.#waits = waits
     parts.onRequest(REQUEST, ({ text }) =>
       JSON.stringify(listOf(JSON.parse(text), KEYS_MAX).map((one) => this.#leadOf(one))),
     )
@@ -79,7 +81,7 @@ export class WriteTimes {
 
   /** Rejects if the members that could tell give no answer. `holders` are those that have reported the write. */
   async isEarlier(question: Question, holders: readonly string[], rest: () => Waiting) {
-    const { clock, links } = this.#parts
+    const { links } = this.#parts
     const writer = question.write.name
     for (let measured = 0; ;) {
       const isPrompt = links.canReach(writer) && !links.paths.isLate(writer)
@@ -98,7 +100,7 @@ export class WriteTimes {
         leads.push({ from: writer, isSilent: links.canReach(writer), roundTripMs: 0 })
       const mayAnswer = ({ from, isSilent }: Lead) => isSilent && links.isLivingPeer(from)
       if (!leads.some(mayAnswer) || rest().timeoutMs === 0) throw unanswered(leads)
-      await pause(clock, RETRY_MS)
+      await this.#waits.pause(RETRY_MS, {})
     }
   }
 
