@@ -44,7 +44,7 @@ const kept = (entries: number, prepare: Row['prepare'], more?: Partial<Row>): Ro
   restMs: 0,
   ...more,
 })
-const largeEvents = (node: Node) => () => node.broadcast('x', new Uint8Array(2048))
+const largeEvents = (node: Node) => () => node.broadcast('x', new Uint8Array(2048), { acks: 1 })
 
 /** Rows with several nodes include the entries of all, so they are upper bounds for one. */
 export const ROWS: Readonly<Record<string, Row>> = {
@@ -81,7 +81,7 @@ export const ROWS: Readonly<Record<string, Row>> = {
   lists: kept(1_000_000, lists, { nodes: 2, sample: 20_000, isCounted: true }),
   lastMessages: kept(50_000, (node) => (at) => node.topic(`room ${at}`).publish('')),
   keys: kept(300_000, (node) => (at) => node.claim(`job ${at}`, { ttlMs: 3_600_000 })),
-  lines: kept(100_000, lines, { sample: 4000, restMs: 40_000 }),
+  lines: kept(50_000, lines, { sample: 4000, restMs: 40_000 }),
   counts: kept(200_000, (node) => {
     const store = expressStore(node, 'api')
     return (at) => store.increment(`client ${at}`)

@@ -77,7 +77,7 @@ async function measure(name: string): Promise<never> {
   const { entries } = row ?? TUNNELS
   const bytes = Math.round(await (row === undefined ? tunnelBytes() : fill(row)))
   const mib = Math.ceil((bytes * entries) / 2 ** 20)
-  const held = mib <= HEAP_MIB_MAX || row?.isCounted === true
+  const held = Number.isFinite(mib) && (mib <= HEAP_MIB_MAX || row?.isCounted === true)
   console.log(JSON.stringify({ row: name, entries, heap_mib: mib, bytes_each: bytes, held }))
   process.exit(held ? 0 : 1)
 }

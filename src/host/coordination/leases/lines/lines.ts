@@ -26,8 +26,8 @@ const TURN_REQUEST = 'hearsay:once-turn'
 const ENTER_AMONG_MANY_MS = 15_000
 /** The time in which a call should use its turn. */
 export const TURN_MS = 1000
-/** The most keys for which a member keeps a line. */
-export const AWAITED_KEYS_MAX = 100_000
+/** The most keys for which a member keeps the places of others. So many lines fit in a heap of 256 MiB. */
+export const AWAITED_KEYS_MAX = 50_000
 /** A turn takes about as long as a vote. The rest is room for chance. */
 const VOTES_PER_TURN = 3
 /** A place is renewed like a lease, because a call that stops waiting sends nothing. */
