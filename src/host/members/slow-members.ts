@@ -34,20 +34,15 @@ const ASK_EVERY_MS = 2000
 const APART_MS = 1000
 /** A member that is not slow is forgotten after this time without a wait. */
 const KEPT_MS = 30_000
-/** If all members are overloaded, the questions must not add much to that. */
 const ROWS_MAX = 16
-/**
- * After a grace this long, a node asks only so many members a round, until the rows of that overload have expired.
- * Other nodes ask all, which also reveals a dropped connection before a request meets it.
- */
-const OVERLOAD = { graceMs: 2 * ASK_EVERY_MS, questions: 3, forMs: 2 * KEPT_MS }
+/** Under a CPU quota, questions from all members to all others would cause the very blocks that they ask about. */
+const QUESTIONS_PER_ROUND = 3
 
 export class SlowMembers implements Part {
   readonly #parts: SlowMembersParts
   readonly #meter: BlockMeter
   readonly #alarm: Deadline
   readonly #rowByName = new Map<string, Row>()
-  #limitedUntilMs: Millis = 0
 
   constructor(parts: SlowMembersParts) {
     this.#parts = parts
@@ -116,9 +111,7 @@ export class SlowMembers implements Part {
       else if (isDue && !links.paths.isDoubted(name)) due.push([name, row])
     }
     due.sort(([, one], [, other]) => one.askedMs - other.askedMs)
-    if (links.paths.graceMs > OVERLOAD.graceMs) this.#limitedUntilMs = clock.now() + OVERLOAD.forMs
-    if (clock.now() < this.#limitedUntilMs) due.splice(OVERLOAD.questions)
-    for (const [name, row] of due) void this.#ask(name, row)
+    for (const [name, row] of due.slice(0, QUESTIONS_PER_ROUND)) void this.#ask(name, row)
     if (this.#rowByName.size > 0) this.#alarm.by(clock.now() + ASK_EVERY_MS)
   }
 

@@ -97,25 +97,15 @@ test('a paused member gets few offers of the writes that it has not confirmed', 
   expect(await costOf(cluster, 'packets_sent_total', write, 50)).toBeLessThan(1.1 * calm)
 })
 
-test('a member asks all slow members about their blocks, but few after its own overload', async () => {
+test('a member finds all slow members, although it asks only three in each round', async () => {
   await using cluster = await connected(9)
   const caller = cluster.node('n1')
   for (const name of cluster.names.slice(1)) cluster.busy(name, 300)
   await costOf(cluster, 'link_messages_sent_total', () => caller.query('work'), 500)
   expect(caller.metrics().slow_members).toBe(8)
-  const questionsIn10s = async () => {
-    const before = caller.metrics().link_messages_sent_total ?? 0
-    await cluster.run(10_000)
-    return (caller.metrics().link_messages_sent_total ?? 0) - before
-  }
-  expect(await questionsIn10s()).toBe(40)
-  cluster.busy('n1', 900)
-  await cluster.run(15_000)
-  cluster.busy('n1', 0)
-  await cluster.run(15_000)
-  expect(await questionsIn10s()).toBeLessThanOrEqual(15)
-  await cluster.run(60_000)
-  expect(await questionsIn10s()).toBe(40)
+  const before = caller.metrics().link_messages_sent_total ?? 0
+  await cluster.run(10_000)
+  expect((caller.metrics().link_messages_sent_total ?? 0) - before).toBe(15)
 })
 
 test('a member with turns of a second keeps its messages through 12 s without TCP', async () => {
