@@ -1,10 +1,9 @@
 // `npm run verify estimates`: compares the estimates for requests with the plain rules that they replace,
 // which are to take turns and to refuse nothing. It fails if an application loses over 2% of its good answers.
 //
-// The judge excuses a loss of any size in three cases, if the result is at most 2% below that of the last release:
+// The judge excuses a loss of any size in two cases, if the result is at most 2% below that of the last release:
 //   - Pools are overloaded: the plain rules answer under 80% of the orders. So this check does not show that refusing pays.
 //   - Most workers answer with quick errors.
-//   - Workers have pools, callers retry, and refusing is the only estimate in use.
 // It prints these as known conflicts.
 
 import { readFlags } from '../bench/support/flags.ts'
@@ -19,11 +18,6 @@ const REFUSES_NOTHING: Edit = {
   from: '!shedder.refuses(request.arrival)',
   to: 'true',
 }
-const ESTIMATES = {
-  'both estimates': [],
-  'passing over': [REFUSES_NOTHING],
-  refusing: [TAKES_TURNS],
-}
 
 const flags = readFlags(
   'npm run verify estimates -- [--seeds 90] [--seed N]',
@@ -33,12 +27,7 @@ const firstSeed = flags.integer('seed', 1)
 const seeds = flags.integer('seeds', flags.has('seed') ? 1 : 90)
 
 const baseline = await loadLibrary('today', [TAKES_TURNS, REFUSES_NOTHING])
-const variants = await Promise.all(
-  Object.entries(ESTIMATES).map(async ([name, edits]) => ({
-    ...{ name, edits },
-    library: await loadLibrary('today', edits),
-  })),
-)
+const library = await loadLibrary('today')
 const [harmed, inConflict] = [new Set<number>(), new Set<number>()]
 for (let seed = firstSeed; seed < firstSeed + seeds; seed++) await check(drawApplication(seed))
 console.log(`${seeds} applications: ${harmed.size} harmed, ${inConflict.size} in a known conflict`)
@@ -46,21 +35,18 @@ if (harmed.size > 0) console.log('Narrow the estimate. Add --seed N to play one 
 process.exitCode = harmed.size === 0 ? 0 : 1
 
 async function check(application: Application): Promise<void> {
-  const expected = roundsOf(baseline, application)
-  for (const { name, edits, library } of variants) {
-    const tested = roundsOf(library, application)
-    const loss = await findLoss(expected, tested)
-    if (loss === undefined) continue
-    const conflict = conflictOf(application, loss, name)
-    const isKnown =
-      conflict !== undefined &&
-      !(await findLoss(roundsOf(await loadLibrary('last release', edits), application), tested))
-    const list = isKnown ? inConflict : harmed
-    list.add(application.seed)
-    const figures = `${loss.got} good answers with ${name}, against ${loss.expected}`
-    console.log(isKnown ? `conflict: ${figures}; ${conflict}` : `HARM: ${figures}`)
-    console.log(`  ${JSON.stringify(application)}`)
-  }
+  const tested = roundsOf(library, application)
+  const loss = await findLoss(roundsOf(baseline, application), tested)
+  if (loss === undefined) return
+  const conflict = conflictOf(application, loss)
+  const isKnown =
+    conflict !== undefined &&
+    !(await findLoss(roundsOf(await loadLibrary('last release'), application), tested))
+  const list = isKnown ? inConflict : harmed
+  list.add(application.seed)
+  const figures = `${loss.got} good answers, against ${loss.expected}`
+  console.log(isKnown ? `conflict: ${figures}; ${conflict}` : `HARM: ${figures}`)
+  console.log(`  ${JSON.stringify(application)}`)
 }
 
 /** Plays each round at most once. */

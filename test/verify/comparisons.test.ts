@@ -30,8 +30,8 @@ test('quick errors of half of the workers are no conflict', () => {
     workers: 4,
   } as const
   const loss = { expected: 750, got: 10 }
-  expect(conflictOf({ ...application, troubled: 2 }, loss, 'passing over')).toBeUndefined()
-  expect(conflictOf({ ...application, troubled: 3 }, loss, 'passing over')).toBeDefined()
+  expect(conflictOf({ ...application, troubled: 2 }, loss)).toBeUndefined()
+  expect(conflictOf({ ...application, troubled: 3 }, loss)).toBeDefined()
 })
 
 test('a failure that the earlier release lacks counts if four of five rounds have it', async () => {

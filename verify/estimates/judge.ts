@@ -34,15 +34,12 @@ export async function findLoss(baseline: Rounds, tested: Rounds): Promise<Loss |
  * No rule can then serve both, so it only must not fare worse than in the last release.
  */
 export function conflictOf(
-  { pool, tries, trouble, troubled, workers }: Application,
+  { pool, trouble, troubled, workers }: Application,
   { expected }: Loss,
-  estimate: string,
 ): string | undefined {
   if (trouble === 'quick errors' && troubled > workers / 2)
     return 'most workers fail at once, so the healthy ones look like a slow minority'
   if (pool > 0 && expected < OVERLOADED_SHARE * ORDERS)
     return 'the pools are overloaded, and only later load shows whether moving or refusing a request pays'
-  if (pool > 0 && tries > 1 && estimate === 'refusing')
-    return 'a full pool refuses at once, so callers that do not pause use up their tries'
   return undefined
 }
