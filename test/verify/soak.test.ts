@@ -79,12 +79,20 @@ test.each<[string, Line[], string]>([
 })
 
 test.each([
-  ['heapBytes', 40_000],
-  ['externalBytes', 40_000],
-  ['descriptors', 0.2],
-] as const)('it finds %s that grow by %d a minute, unless that ends', (name, step) => {
+  ['heapBytes', 40_000, 'dataBytes'],
+  ['externalBytes', 40_000, 'externalBytes'],
+  ['descriptors', 0.2, 'descriptors'],
+] as const)('it finds %s that grow by %d a minute, unless that ends', (name, step, figure) => {
   const until = (last: number) =>
     problemsOf([], (minute) => ({ [name]: SAMPLE[name] + step * Math.min(minute, last) }))
-  expect(until(120)).toEqual([expect.stringContaining(`${name} grows`)])
+  expect(until(120)).toEqual([expect.stringContaining(`${figure} grows`)])
   expect(until(60)).toEqual([])
+})
+
+test('it does not take compiled code for a leak', () => {
+  const compiling = (minute: number) => ({
+    heapBytes: SAMPLE.heapBytes + 40_000 * minute,
+    codeBytes: 40_000 * minute,
+  })
+  expect(problemsOf([], compiling)).toEqual([])
 })

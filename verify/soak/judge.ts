@@ -30,7 +30,7 @@ const TAKE_OVER_MS = 60_000
 /** Members hold events for an hour, so the heap grows for the first half of this time. */
 const MEMORY_FROM_MINUTES = 120
 /** From the third quarter of a run to the last. */
-const GROWTH_MAX = { heapBytes: 1e6, externalBytes: 1e6, descriptors: 4 }
+const GROWTH_MAX = { dataBytes: 1e6, externalBytes: 1e6, descriptors: 4 }
 
 export const judge: Judge = (record) => {
   const verdicts = [starts, calls, holders, jobs, warnings, growth].map((one) => one(record))
@@ -156,7 +156,10 @@ const warnings: Judge = (record) => {
 }
 
 const growth: Judge = (record) => {
-  const samples = entriesOf(record, 'sample').filter(({ of }) => of === LASTING)
+  // V8 still compiles after hours. That code is in the heap too, but is no leak.
+  const samples = entriesOf(record, 'sample')
+    .filter(({ of }) => of === LASTING)
+    .map((sample) => ({ ...sample, dataBytes: sample.heapBytes - sample.codeBytes }))
   if (samples.length < 4)
     return { figures: [], problems: isOver(record) ? ['too few samples; run for longer'] : [] }
   const minutes = (lastMsOf(record) - (record[0]?.atMs ?? 0)) / 60_000
@@ -164,7 +167,7 @@ const growth: Judge = (record) => {
   const quarters = [0, 1, 2, 3].map((one) => samples.slice(one * size, (one + 1) * size))
   const figures: string[] = []
   const problems: string[] = []
-  for (const name of ['heapBytes', 'externalBytes', 'descriptors'] as const) {
+  for (const name of ['dataBytes', 'externalBytes', 'descriptors'] as const) {
     const medians = quarters.map((quarter) => Math.round(median(quarter.map((one) => one[name]))))
     const grown = (medians[3] ?? 0) - (medians[2] ?? 0)
     const isJudged = name === 'descriptors' || minutes >= MEMORY_FROM_MINUTES
