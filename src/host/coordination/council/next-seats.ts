@@ -7,7 +7,7 @@ import type { Attendance } from './attendance.ts'
 import { type Answers, isIn, votesIn } from './envoy.ts'
 import type { Listed, Listing } from './listing.ts'
 import type { ReleaseCheck } from './release-check.ts'
-import { type Applicant, chooseSeats, isDoubled, seasonedAmong } from './seating.ts'
+import { type Applicant, chooseSeats, doubledAtMs, seasonedAmong } from './seating.ts'
 import type { SharedStore } from './shared-store.ts'
 import { isQuorum, SEATS_MAX, type Seat, type Term } from './term.ts'
 
@@ -42,9 +42,10 @@ function mayUseStore({ allowsSplit, host, releases, sharedStore }: SeatParts): b
 const membersOf = (parts: SeatParts) =>
   [...parts.host.roster.names].map((name) => applicantOf(parts, name))
 
-function mayHalve(parts: SeatParts): boolean {
+/** Undefined unless two groups of members may get half of the seats each. */
+function halvedAtMs(parts: SeatParts): Millis | undefined {
   const { clock, roster } = parts.host
-  return mayUseStore(parts) && roster.isFew && isDoubled(membersOf(parts), clock.now())
+  return mayUseStore(parts) && roster.isFew ? doubledAtMs(membersOf(parts), clock.now()) : undefined
 }
 
 /** Whether these seats can tie, and are known to share a store that can break the tie. */
@@ -54,7 +55,7 @@ export function mayHaveWitness(parts: SeatParts, seats: readonly Seat[]): boolea
 
 /** The members of which the first seat must know whether they have its store. */
 export function namesForWitness(parts: SeatParts, { seats }: Term): Iterable<string> {
-  if (mayHalve(parts)) return parts.host.roster.names
+  if (halvedAtMs(parts) !== undefined) return parts.host.roster.names
   const isWanted = mayUseStore(parts) && seats.length % 2 === 0
   return isWanted ? seats.filter(parts.attendance.mayLive).map(({ name }) => name) : []
 }
@@ -119,7 +120,7 @@ const seatsBefore = ({ acceptor }: SeatParts) => acceptor.term?.seats ?? []
 function choose<T extends Applicant>(parts: SeatParts, staying: T[], others: T[]): readonly T[] {
   const size = Math.max(seatsBefore(parts).length, parts.attendance.recentSeats)
   const nowMs = parts.host.clock.now()
-  return chooseSeats({ staying, others, size, nowMs, isDoubled: mayHalve(parts) })
+  return chooseSeats({ staying, others, size, nowMs, doubledAtMs: halvedAtMs(parts) })
 }
 
 /** A term needs a quorum of its own seats. If only half have answered, one of these must be the first. */

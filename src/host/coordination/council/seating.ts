@@ -8,6 +8,8 @@ import { SEATS_MAX } from './term.ts'
 export const SEASON_MS = 60_000
 /** Processes that start within this time of the oldest one need not wait for that. */
 export const TOGETHER_MS = 15_000
+/** Births are only known to within a round trip, so closer ones count as one. */
+const BIRTH_MS = 1000
 
 export interface Applicant {
   readonly name: string
@@ -29,8 +31,8 @@ export interface Applicants<T extends Applicant> {
   /** The number of seats before. A vacated seat is filled at once. */
   readonly size: number
   readonly nowMs: Millis
-  /** `isDoubled` holds for all members, and not only for these. */
-  readonly isDoubled?: boolean
+  /** The result of `doubledAtMs` for all members, and not only for these. */
+  readonly doubledAtMs?: Millis | undefined
 }
 
 /** The failures that the seats should outlast, the larger first. */
@@ -43,22 +45,29 @@ export function seasonedAmong(all: readonly Applicant[], nowMs: Millis) {
   return ({ bornMs, isReturning = false }: Applicant) => isReturning || bornMs <= latestMs
 }
 
-/** Whether at least half of the members are young, as during a deployment with overlap. */
-export function isDoubled(all: readonly Applicant[], nowMs: Millis): boolean {
-  return 2 * all.filter(seasonedAmong(all, nowMs)).length <= all.length
+/** When the younger half of the members began, as in a deployment with overlap. Undefined unless half are young. */
+export function doubledAtMs(all: readonly Applicant[], nowMs: Millis): Millis | undefined {
+  const isSeasoned = seasonedAmong(all, nowMs)
+  const births = all.filter((one) => !isSeasoned(one)).map(({ bornMs }) => bornMs)
+  const firstMs = births.sort((one, other) => other - one)[Math.ceil(all.length / 2) - 1]
+  return firstMs === undefined ? undefined : firstMs - BIRTH_MS
 }
 
 /** The first seat, which breaks a tie unless a store does, comes first. It is seasoned if any is. */
 export function chooseSeats<T extends Applicant>(applicants: Applicants<T>): readonly T[] {
-  const { staying, size, nowMs } = applicants
+  const { staying, size, nowMs, doubledAtMs: newMs } = applicants
   const others = applicants.others.toSorted((one, other) => one.bornMs - other.bornMs)
   const all = [...staying, ...others]
   const isSeasoned = seasonedAmong(all, nowMs)
   const isYoung = (one: T) => !isSeasoned(one)
   const lasting = spread([], [...staying, ...others.filter(isSeasoned)], SEATS_MAX)
   const usual = withoutDecidingDomain(spread(lasting, others.filter(isYoung), size))
-  const mayHalve = applicants.isDoubled && 2 * usual.filter(isSeasoned).length >= usual.length
-  const even = mayHalve ? evenSeats(all.filter(isSeasoned), all.filter(isYoung)) : undefined
+  const isNew = (one: T) => isYoung(one) && one.bornMs >= (newMs ?? nowMs)
+  const hasHalf = (is: (one: T) => boolean) => 2 * usual.filter(is).length >= usual.length
+  // Soon after a deployment, the old group is young too. Scripts look the same, so it must have most seats already.
+  const isOld = hasHalf(isSeasoned) ? isSeasoned : (one: T) => usual.includes(one) && !isNew(one)
+  const mayHalve = newMs !== undefined && hasHalf(isOld)
+  const even = mayHalve ? evenSeats(all.filter(isOld), all.filter(isNew)) : undefined
   const chosen = all.filter((one) => (even ?? usual).includes(one))
   return [...chosen.filter(isSeasoned), ...chosen.filter(isYoung)]
 }

@@ -63,6 +63,25 @@ describe.each(SEEDS)('with seeds of the kind %s', (seeds) => {
     for (const name of old) cluster.crash(name)
     for (const name of cluster.names) expect(await lockMs(cluster, name)).toBeLessThan(5000)
   })
+
+  test.each([
+    [2, 20_000],
+    [3, 12_000],
+    [3, 20_000],
+  ])('so do %i that roll back a deployment with steps of %i ms', async (nodes, stepMs) => {
+    await using rig = await besideStore(nodes, { seeds })
+    const { cluster } = rig
+    await cluster.run(100_000)
+    for (const name of [...cluster.names]) {
+      await cluster.add(`bad-${name}`)
+      await cluster.run(stepMs)
+      await cluster.complete(cluster.node(name).leave())
+    }
+    const old = [...cluster.names]
+    for (const name of old) await cluster.add(`not-${name}`)
+    for (const name of old) cluster.crash(name)
+    for (const name of cluster.names) expect(await lockMs(cluster, name)).toBeLessThan(5000)
+  })
 })
 
 test.each([2, 4])('of two halves of %i, one goes on and the other is cut off', async (nodes) => {
