@@ -78,3 +78,19 @@ test('a daily lock waits for no catch-up if no holder has written', async () => 
   await cluster.complete(readTea(cluster.node('n3')))
   expect(catchUp).not.toHaveBeenCalled()
 })
+
+test.each([3, 7])(
+  'among %i, the holder after an earlier crash does not wait for a host that is lost later',
+  async (nodes) => {
+    await using cluster = await simCluster({ nodes: nodes + 1, options: { logger: false } })
+    const n1 = cluster.node('n1')
+    await cluster.complete(prices(n1).set('tea', 1))
+    await cluster.complete(cluster.node('n2').acquire('tea'))
+    cluster.kill('n2')
+    await cluster.run(120_000)
+    cluster.crash(`n${nodes + 1}`)
+    const fromMs = cluster.nowMs
+    expect(await cluster.complete(readTea(n1))).toBe(1)
+    expect(cluster.nowMs - fromMs).toBeLessThan(5000)
+  },
+)

@@ -24,6 +24,8 @@ const PROMPT_MS = 250
 const LIVING_MS = 3000
 /** Silent members answer or fail within about this time. */
 const WAIT_MS = 5000
+/** A member that is in contact passes all its writes on within this time. */
+const SPREAD_MS = 10_000
 
 export interface EarlierHoldersParts extends OldWritesParts {
   readonly host: Pick<CoordinationHost, 'clock' | 'paths' | 'roster' | 'selfName'>
@@ -161,7 +163,9 @@ export class EarlierHolders {
     if (isUnused() && (await writes.catchUp(PROMPT_MS))) return true
     if (isUnused() && (await this.#hasSeats()) && isUnused()) return true
     const peers = this.#peersFor(losses)
-    if (await (peers === 'all' ? this.#catchUp(sinceMs) : writes.catchUp(WAIT_MS, peers)))
+    if (
+      await (peers === 'all' ? this.#catchUpAfter(losses, sinceMs) : writes.catchUp(WAIT_MS, peers))
+    )
       return true
     // The catch-up itself begins a pull from each silent member.
     if (reads.isFetching?.((name) => !host.paths.isDoubted(name)) === true) return false
@@ -173,6 +177,30 @@ export class EarlierHolders {
       (!hasWriters.includes(false) || reads.lacksRoom?.() === true) &&
       (await this.#mayDoWithout(losses))
     )
+  }
+
+  /** A loss may wait for hours for the next holder in its bucket. A member that falls silent only then has passed its writes on. */
+  async #catchUpAfter(losses: readonly Loss[], sinceMs: Millis): Promise<boolean> {
+    const { clock, paths, roster, selfName } = this.#parts.host
+    const withAll = this.#catchUp(sinceMs)
+    const ended = new AbortController()
+    const isExcused = (name: string) =>
+      paths.isLate(name) &&
+      (roster.view(name)?.seenMs ?? sinceMs) > sinceMs + SPREAD_MS &&
+      !losses.some((loss) => loss.name === name)
+    const withOthers = async () => {
+      while (roster.isFew && !ended.signal.aborted) {
+        const peers = [...this.#living()].filter((name) => name !== selfName)
+        const needed = peers.filter((name) => !isExcused(name))
+        if (needed.length < peers.length) {
+          const catchUps = needed.map((name) => this.#parts.writes.catchUp(WAIT_MS, { name }))
+          return !(await Promise.all([...catchUps, this.#hasSeats()])).includes(false) || withAll
+        }
+        await pause(clock, PROMPT_MS, ended.signal)
+      }
+      return withAll
+    }
+    return await Promise.race([withAll, withOthers()]).finally(() => ended.abort(ENDED))
   }
 
   /** Reports the writers if so. */
