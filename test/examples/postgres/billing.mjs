@@ -1,26 +1,28 @@
 // A service as a new user writes it: each part is the first example of its page. The node has a key, a store, and no other
 // option for safety. Charges and webhooks are not idempotent, so a second run shows as a second row.
 
+import { randomUUID } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Cron } from 'croner'
 import express from 'express'
 import { rateLimit } from 'express-rate-limit'
 import { createNode } from 'hearsay'
-import { healthOf } from 'hearsay/health'
+import { readiness } from 'hearsay/health'
 import { expressStore } from 'hearsay/limits'
+import { flexibleLimiter } from 'hearsay/limits/flexible'
 import { runOnce } from 'hearsay/once'
 import { postgresStore } from 'hearsay/postgres'
 import pg from 'pg'
 import { serveDocuments } from './serve-documents.mjs'
 
-const { HEARSAY_KEY, HEARSAY_JOIN, LIMIT, NIGHT_S, SOCKET } = process.env
+const { DATABASE_URL, HEARSAY_KEY = '', NIGHT_S, SOCKET } = process.env
 const DAY = { ttlMs: 86_400_000 }
 
-const db = new pg.Pool()
+const db = new pg.Pool({ connectionString: DATABASE_URL })
 const node = await createNode({
-  label: 'billing',
-  keyring: [HEARSAY_KEY],
-  join: HEARSAY_JOIN.split(','),
+  label: 'shop',
+  join: 'dns:shop',
+  keyring: HEARSAY_KEY.trim().split(/[\s,]+/),
   state: { store: postgresStore(db) },
 })
 const app = express()
@@ -30,7 +32,7 @@ const route = (path, answer, ...before) =>
   )
 
 // What a load balancer asks, and a lock that nobody holds.
-route('/ready', async () => (await healthOf(node)).ready)
+app.get('/ready', readiness(node))
 route('/lock/:id', ({ id }) => node.lock(id, () => true))
 
 // Documents at their owners.
@@ -42,18 +44,27 @@ route(
 
 // Nightly billing. The test can hold a run before its last step, which is the charge.
 async function bill({ date }) {
-  console.log(`begins ${date.getTime()}`)
+  const [night, run] = [date.getTime(), randomUUID()]
+  console.log(`begins ${night}`)
   await sleep(700)
-  while ((await db.query('SELECT FROM holds WHERE since <= $1', [date.getTime()])).rowCount > 0)
-    await sleep(50)
-  await db.query('INSERT INTO charges VALUES ($1)', [date.getTime()])
-  console.log(`charged ${date.getTime()}`)
+  while ((await retried('SELECT pg_sleep(0.5) FROM holds WHERE since <= $1', [night])).rowCount);
+  await retried('INSERT INTO charges VALUES ($1, $2) ON CONFLICT (run) DO NOTHING', [night, run])
+  console.log(`charged ${night}`)
+}
+/** A job that throws is not repeated, so it waits for a database that is down. Other errors end it. */
+async function retried(sql, values) {
+  try {
+    return await db.query(sql, values)
+  } catch (error) {
+    if (!error.code && !error.message.startsWith('Connection terminated')) throw error
+    return sleep(1000).then(() => retried(sql, values))
+  }
 }
 const job = runOnce(node, 'billing', bill, { withSignal: true })
 const schedule = new Cron(`*/${NIGHT_S} * * * * *`, { catch: true }, job)
 
 // A webhook may be delivered twice.
-const pay = (id) => db.query('INSERT INTO payments VALUES ($1)', [id])
+const pay = (id) => db.query('INSERT INTO payments VALUES ($1, $2)', [id, randomUUID()])
 route('/once/:id', ({ id }) =>
   node.once(`payment ${id}`, () => pay(id), DAY).then(({ ran }) => ran),
 )
@@ -88,23 +99,38 @@ route('/price/:item', async ({ item }) => {
   return prices.get(item)
 })
 
-// Rate limits.
+// Five logins an hour.
+const logins = flexibleLimiter(node, { keyPrefix: 'login', points: 5, duration: 3600 })
+app.get('/login/:user', async ({ params }, response) => {
+  try {
+    await logins.consume(params.user)
+    response.json(true)
+  } catch (refusal) {
+    if (refusal instanceof Error) throw refusal
+    response.sendStatus(429)
+  }
+})
+
+// A monthly quota.
 const store = expressStore(node, 'api')
 const keyGenerator = ({ params }) => params.client
 route(
-  '/limited/:client',
+  '/quota/:client',
   () => true,
-  rateLimit({ windowMs: 3_600_000, limit: Number(LIMIT), keyGenerator, store }),
+  rateLimit({ windowMs: 30 * 86_400_000, limit: 100, keyGenerator, store }),
 )
 
 app.use((error, _request, response, _next) => response.status(503).end(`${error}`))
 const server = app.listen(SOCKET, () => console.log('serves'))
 
+// Graceful shutdown.
 async function stop() {
   schedule.stop()
   await new Promise((done) => server.close(done))
-  await node.leave()
+  await node.leave().catch(console.error)
   await db.end()
+  console.log('left')
   process.exit()
 }
-process.on('SIGTERM', stop)
+process.on('SIGTERM', () => sleep(5000).then(stop))
+process.on('SIGINT', stop)

@@ -1,8 +1,13 @@
-// Hosts on one switch. Each is a network namespace, and so is the switch, so this machine's own network stays as it is.
+// Hosts on one switch, with a name server. Each is a network namespace, and so is the switch, so this machine's own network stays as it is.
 
-import { execFile, spawn } from 'node:child_process'
+import { type ChildProcess, execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { promisify } from 'node:util'
+import { Example } from '../support/example.ts'
+
+export const NAME_SERVER = '10.0.0.254'
+/** No host has this hardware address. */
+const NOWHERE = '02:00:00:00:00:01'
 
 /** Holds a namespace until its input ends, as it does with this process. */
 async function namespace() {
@@ -20,27 +25,53 @@ export interface Host {
   readonly address: string
   /** The words that run a command on this host. */
   readonly enter: string
-  /** Its packets vanish, in both directions. */
+  ip(...commands: string[]): Promise<unknown>
+  /** All its packets vanish, in both directions. */
   cut(): Promise<unknown>
   heal(): Promise<unknown>
 }
 
-export async function makeHosts(
-  count: number,
-): Promise<{ readonly hosts: readonly Host[] } & Disposable> {
+export type Network = Awaited<ReturnType<typeof makeNetwork>>
+
+export async function makeNetwork() {
   const hub = await namespace()
-  const holders = [hub.holder]
-  const hosts: Host[] = []
-  await hub.ip('link add name switch type bridge', 'link set switch up')
-  for (let at = 1; at <= count; at++) {
-    const { enter, holder, ip } = await namespace()
-    const [address, port] = [`10.0.0.${at}`, `port${at}`]
-    const heal = () => hub.ip(`link set ${port} master switch up`)
-    holders.push(holder)
-    await hub.ip(`link add name ${port} type veth peer name eth0 netns ${holder.pid}`)
-    await ip('link set lo up', `address add ${address}/24 dev eth0`, 'link set eth0 up')
-    await heal()
-    hosts.push({ address, enter, heal, cut: () => hub.ip(`link set ${port} nomaster`) })
+  const holders: ChildProcess[] = []
+  await hub.ip(
+    'link add name switch address 02:00:00:00:00:fe type bridge',
+    `address add ${NAME_SERVER}/24 dev switch`,
+    'link set switch up',
+  )
+  const names = new Example(import.meta.dirname, `exec ${hub.enter} node names.mjs ${NAME_SERVER}`)
+  let listings = 0
+  return {
+    /** Each host gets an address that none has had. */
+    async addHost(): Promise<Host> {
+      const { enter, holder, ip } = await namespace()
+      const at = holders.push(holder)
+      const [address, port] = [`10.0.0.${at}`, `port${at}`]
+      const heal = () => hub.ip(`link set ${port} master switch up`)
+      await hub.ip(`link add name ${port} type veth peer name eth0 netns ${holder.pid}`)
+      await ip('link set lo up', `address add ${address}/24 dev eth0`, 'link set eth0 up')
+      await heal()
+      return { address, enter, ip, heal, cut: () => hub.ip(`link set ${port} nomaster`) }
+    },
+    async list(name: string, hosts: readonly Host[]): Promise<void> {
+      names.type([name, ...hosts.map(({ address }) => address)].join(' '))
+      await names.prints(/^listed/, ++listings)
+    },
+    async [Symbol.asyncDispose]() {
+      await names[Symbol.asyncDispose]()
+      for (const holder of [hub.holder, ...holders]) holder.stdin?.end()
+    },
   }
-  return { hosts, [Symbol.dispose]: () => holders.forEach((holder) => void holder.stdin.end()) }
+}
+
+/** The packets between a host and some others vanish. Resolves with the function that ends this. */
+export async function separate(host: Host, others: readonly Host[]) {
+  const change = (command: (address: string) => string) =>
+    Promise.all(
+      others.flatMap((other) => [host.ip(command(other.address)), other.ip(command(host.address))]),
+    )
+  await change((address) => `neighbour replace ${address} dev eth0 lladdr ${NOWHERE} nud permanent`)
+  return () => change((address) => `neighbour delete ${address} dev eth0`)
 }

@@ -10,6 +10,11 @@ import { root } from '../../docs/pages.ts'
 const INSTALL = ['ci', '--prefer-offline', '--ignore-scripts', '--no-audit', '--no-fund']
 const WAIT_MS = 120_000
 
+const running = new Set<Example>()
+process.once('exit', () => {
+  for (const example of running) example.signal('SIGKILL')
+})
+
 /** Installs the packages of an example inside the repository, as its lock file lists them. */
 export async function install(name: string): Promise<void> {
   await promisify(execFile)('npm', INSTALL, { cwd: join(root, 'examples', name) })
@@ -38,12 +43,11 @@ export class Example implements AsyncDisposable {
         this.#changes.emit('change')
       })
     }
-    const kill = () => this.signal('SIGKILL')
-    process.once('exit', kill)
+    running.add(this)
     // `close` comes when all processes of the example have closed their output.
     this.#ended = once(this.#child, 'close').then(() => {
       this.#hasEnded = true
-      process.off('exit', kill)
+      running.delete(this)
       this.#changes.emit('change')
     })
   }
