@@ -22,6 +22,7 @@ export function followCouncil({ broadcasting, clock, council, storage }: CutOffP
   let review: PromiseWithResolvers<void> | undefined
   const voters = {
     areLacking: () => lacksVoters(council.state) || areAbsent(council.state),
+    areMixed: () => council.isMixed,
     checkQuorum() {
       if (council.state.kind === 'forming') council.doubt()
       return council.state.kind === 'works'

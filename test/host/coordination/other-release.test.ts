@@ -6,7 +6,7 @@ import { Coordination } from '../../../src/host/coordination/coordination.ts'
 import { ReleaseCheck } from '../../../src/host/coordination/council/release-check.ts'
 import { ClaimRecords } from '../../../src/host/coordination/leases/voter/claim-records.ts'
 import { activityOf } from '../../../src/host/reports/activity/activity.ts'
-import { type SimCluster, simCluster } from '../../../src/testing/index.ts'
+import { type SimCluster, simCluster, virtualStore } from '../../../src/testing/index.ts'
 import { loggerTo, type Run, recordedJob, seatsOf } from './rig.ts'
 import { scheduledRig } from './schedules/rig.ts'
 
@@ -151,6 +151,18 @@ test('new members get no lock while an old quorum goes on behind a partition', a
   await cluster.run(120_000)
   expect(await lockAt(cluster, 'old1')).toBeGreaterThan(0)
   await expect(lockAt(cluster, 'new')).rejects.toThrow('fell silent')
+})
+
+test('a new member starts from the store, since the old ones hand over no counts of rate limits', async () => {
+  await using cluster = await clusterOf('old1')
+  const store = virtualStore()
+  const options = { logger: false, state: { store } } as const
+  await cluster.add('old2', options)
+  store.isDown = true
+  const member = cluster.start('new', options)
+  await expect(cluster.complete(member.ready({ timeoutMs: 10_000 }))).rejects.toThrow('state.store')
+  store.isDown = false
+  await cluster.complete(member.ready())
 })
 
 test('an old member with full tags shows its release by its answer', async () => {

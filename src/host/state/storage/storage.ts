@@ -65,9 +65,11 @@ export interface Storage {
   report(): DiskReport | undefined
 }
 
-/** The council, as far as other-side.ts needs it. */
+/** The council, as far as the store needs it. */
 export interface Voters {
   readonly areLacking: () => boolean
+  /** Whether a member of another release lives. */
+  readonly areMixed: () => boolean
   /** Whether this member reaches a quorum. If it knows no term yet, the call looks for one. */
   readonly checkQuorum: () => boolean
 }

@@ -145,11 +145,14 @@ export class StoreStorage implements Storage {
     this.#election.by(clock.now() + GROUP_MS)
   }
 
-  /** A member shows its mark only when it has all that is stored. But no vote asks a leaf for the finished jobs that it has read. */
+  /**
+   * A member shows its mark only when it has all that is stored. But no vote asks a leaf for the finished jobs that it has read,
+   * and another release hands over no counts of rate limits.
+   */
   async #takeFromMember(): Promise<boolean> {
     const { voters } = this.#writers
     const name = voters[this.#parts.clock.seed() % voters.length]
-    if (name === undefined) return false
+    if (name === undefined || this.#otherSide.voters?.areMixed()) return false
     const sync = { kind: 'state-sync', peers: { name }, timeoutMs: ASK_MS } as const
     return (await this.#parts.commands.ask(sync, 'synced')).synced > 0
   }
