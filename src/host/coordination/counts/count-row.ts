@@ -49,8 +49,8 @@ export type Merged = 'equal' | 'ahead' | 'both'
 /** Beyond this number, the hits of the oldest tally become part of the newest. */
 const TALLIES_MAX = 32
 /**
- * A row that the storage has merged can have more than `TALLIES_MAX` tallies. The stored field `shares` holds only that
- * many, so the rest go into the field `older`, up to this number.
+ * A row that the storage has merged can have more than `TALLIES_MAX` tallies, and folding them there would count hits twice.
+ * The rest go into the field `older`, up to this number, since the start of 0.11.0 fails on a longer field `shares`.
  */
 const OLDER_MAX = 1024
 const NO_TALLIES: readonly Tally[] = []
