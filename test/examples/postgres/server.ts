@@ -56,8 +56,8 @@ export class Postgres implements AsyncDisposable {
   }
 
   /** Resolves with the rows, each as one text with `|` between its columns. */
-  async query(sql: string): Promise<string[]> {
-    const flags = ['--no-psqlrc', '--quiet', '--tuples-only', '--no-align']
+  async query(sql: string, database = this.env.PGDATABASE): Promise<string[]> {
+    const flags = ['--no-psqlrc', '--quiet', '--tuples-only', '--no-align', '--dbname', database]
     return (await this.#run('psql', ...flags, '--command', sql)).split('\n').filter(Boolean)
   }
 
