@@ -69,7 +69,7 @@ export class Link {
     this.session = this.#newSession(parts.takeSessionId())
     this.#parts = parts
     this.#queue = new Outgoing(name, parts.limits)
-    this.#alarm = clock.alarm(() => this.#look())
+    this.#alarm = clock.alarm(() => this.#ring())
     this.#flusher = new Flusher({
       clock,
       connection: () => this.#state.connection,
@@ -338,6 +338,13 @@ export class Link {
     if (atMs >= this.#alarmAtMs) return
     this.#alarmAtMs = atMs
     this.#alarm.set(atMs)
+  }
+
+  /** After a block, the stream only seems stalled. Its unread bytes may be the last ones of a member that has left. */
+  #ring(): void {
+    const { clock } = this.#parts
+    if (clock.now() < this.#alarmAtMs + LOOK_MS) this.#look()
+    else clock.soon(() => this.#look())
   }
 
   /** Opens, checks, replaces or closes the stream, whatever is due. */
