@@ -57,6 +57,11 @@ export class Gaps {
     return Array.from(this.#promised.values(), ({ given }) => given)
   }
 
+  /** When the oldest of them began; `NEVER` without any. */
+  get firstPromisedMs(): Millis {
+    return this.#promised.values().next().value?.sinceMs ?? NEVER
+  }
+
   /** Whether a message from this time was promised. */
   covers(topic: string, atMs: Millis = NEVER): boolean {
     const promised = this.#promised.get(topic)

@@ -169,10 +169,15 @@ export class Peer {
     this.planUpdate()
   }
 
-  /** Reports that this node publishes nothing more. */
+  /** Reports that this node publishes nothing more. The node may close before a busy member has confirmed an earlier update. */
   finish(): void {
+    const { log, session, wantsLists } = this.#parts
     this.#isFinishing = true
-    if (this.hasSubscribed || this.#run === undefined) this.planUpdate()
+    if (!this.hasSubscribed && this.#run !== undefined) return
+    this.planUpdate()
+    if (this.#sending === undefined || this.#lost.size > 0) return
+    const update = { last: true, more: true, run: log.run, wants: wantsLists() }
+    session.send(encodeUpdate(update), IGNORED, 'control')
   }
 
   /** An update without changes still opens the connection, and reveals a restart. */

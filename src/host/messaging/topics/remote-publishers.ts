@@ -8,6 +8,7 @@ import { Deadline, NEVER } from '../../base/deadline.ts'
 import { type MessageLimits, QueueSize } from '../../network/links/limits.ts'
 import type { PathFault } from '../../network/links/paths.ts'
 import type { SessionEnd } from '../../network/links/session.ts'
+import type { Batch } from './batch.ts'
 import { PublisherRun, type PublisherRunParts } from './publisher-run.ts'
 import type { MemberRoles } from './roles.ts'
 import type { Update } from './update.ts'
@@ -31,7 +32,8 @@ export class RemotePublishers {
   readonly #parts: RemotePublishersParts & PublisherRunParts
   /** The run that appeared last comes first. */
   readonly #runsByName = new Map<string, PublisherRun[]>()
-  readonly #lostMarkMsByName = new Map<string, Millis>()
+  /** When this node last noticed a restart of each member. */
+  readonly #restartMsByName = new Map<string, Millis>()
   readonly #reportedFaults = new WeakSet<PathFault>()
   #joinedMs = NEVER
 
@@ -85,19 +87,21 @@ export class RemotePublishers {
     if (roles.has(name, 'publishes') && !this.#runsOf(name)[0]?.wasOpen) gaps.reportAll()
   }
 
-  markLost(name: string): void {
-    this.#lostMarkMsByName.set(name, this.#parts.clock.now())
-    this.#endRunsAfterLostMark(name)
-  }
-
-  /** Batches that have waited for a payload since before a restart open the earlier run again, and nothing else would end it. */
-  batchesUnpacked(name: string, lastArrivedMs: Millis): void {
-    if (lastArrivedMs < (this.#lostMarkMsByName.get(name) ?? -NEVER))
-      this.#endRunsAfterLostMark(name)
+  /**
+   * A batch can come long after its run has ended. Nothing would end that run again until the next restart, with a
+   * needless gap. So one from before a restart, or before the join and all subscriptions, opens no run.
+   * If it is of the present run after all, `reportIfUnheard` covers that.
+   */
+  batchArrived(name: string, { run: id, isLast }: Batch<unknown>, sentMs: Millis): void {
+    const beganMs = Math.min(this.#joinedMs, this.#parts.gaps.firstPromisedMs)
+    const isOld = sentMs < (this.#restartMsByName.get(name) ?? beganMs)
+    const run = this.runOf(name, id)
+    if (isLast || !isOld) run.batchArrived(isLast)
   }
 
   /** A lost mark proves a restart, but names no run. The new run may have sent messages already, and must stay open. */
-  #endRunsAfterLostMark(name: string): void {
+  markLost(name: string): void {
+    this.#restartMsByName.set(name, this.#parts.clock.now())
     // A new run that publishes, or an intact session, shows by itself which run is the present one.
     if (this.#parts.roles.has(name, 'publishes')) return
     for (const run of this.#runsOf(name)) if (!run.hasIntactSession) run.end()
@@ -120,6 +124,7 @@ export class RemotePublishers {
   #addRun(name: string, id: number): PublisherRun {
     const runs = this.#runsOf(name)
     for (const earlier of runs) earlier.end()
+    if (runs.length > 0) this.#restartMsByName.set(name, this.#parts.clock.now())
     const run = new PublisherRun(this.#parts, name, id)
     // After a restart, the mark may still be that of the earlier run.
     run.hasPublished = runs.length === 0 && this.#parts.roles.has(name, 'publishes')
@@ -135,7 +140,7 @@ export class RemotePublishers {
       run.sequencer.deliverAllWaiting()
     }
     this.#runsByName.delete(name)
-    this.#lostMarkMsByName.delete(name)
+    this.#restartMsByName.delete(name)
   }
 
   /**

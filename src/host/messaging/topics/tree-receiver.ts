@@ -80,7 +80,7 @@ export class TreeReceiver {
   }
 
   #release(author: string): void {
-    const { clock, limits, publishers } = this.#parts
+    const { clock, limits } = this.#parts
     const entries = this.#entriesByAuthor.get(author) ?? new Set()
     for (const entry of entries) {
       const isFull = this.#count > limits.missingPayloads || this.#bytes > limits.waitingBytes
@@ -94,7 +94,6 @@ export class TreeReceiver {
       this.#count--
       this.#bytes -= entry.batch?.length ?? 0
       this.#unpack(author, entry)
-      if (entries.size === 0) publishers.batchesUnpacked(author, entry.sinceMs)
     }
     this.#entriesByAuthor.delete(author)
   }
@@ -116,7 +115,7 @@ export class TreeReceiver {
       warnings.warn('unfetched', { member: author })
       return gaps.reportAll(entry.sinceMs)
     }
-    publishers.runOf(author, batch.run).batchArrived(batch.isLast)
+    publishers.batchArrived(author, batch, entry.sentMs)
     for (const message of batch.messages) onMessage(message, author, entry)
   }
 }
