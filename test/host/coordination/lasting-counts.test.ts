@@ -302,6 +302,50 @@ test('until a member knows that it is cut off, it passes no refused client', asy
   expect(passed).not.toContain(true)
 })
 
+describe.each([10, 64])(
+  'a member that loses both keepers of a count, with a limit of %i',
+  (limit) => {
+    async function split() {
+      const cluster = await settled({ nodes: 4, options: { logger: false } })
+      const [here] = cluster.nodes.map((node) => {
+        const store = expressStore(node, 'api')
+        store.init({ windowMs: 3_600_000, limit })
+        return store
+      })
+      const hit = async (times: number) => {
+        const hitOften = async (key: string) => {
+          for (let at = 1; at < times; at++) await here?.increment(key)
+          return (await here?.increment(key))?.totalHits
+        }
+        return [...new Set(await cluster.complete(Promise.all(KEYS.map(hitOften))))]
+      }
+      await cluster.run(3000)
+      await hit(limit / 2)
+      await cluster.run(1000)
+      cluster.partition(['n1', 'n2'])
+      void Promise.all(KEYS.map((key) => here?.increment(`other ${key}`)))
+      await cluster.run(20_000)
+      return Object.assign(cluster, { here, hit })
+    }
+
+    test('goes on from its last answer, and no hit counts twice after the partition', async () => {
+      await using cluster = await split()
+      expect(await cluster.hit(limit / 2 + 1)).toEqual([limit + 1])
+      cluster.heal()
+      await cluster.until(() => cluster.viewsAgree())
+      await cluster.run(5000)
+      expect(await cluster.hit(1)).toEqual([limit + 2])
+    })
+
+    test('forgets that answer at a reset', async () => {
+      await using cluster = await split()
+      await cluster.hit(1)
+      await cluster.complete(Promise.all(KEYS.map((key) => cluster.here?.resetKey(key))))
+      expect(await cluster.hit(1)).toEqual([1])
+    })
+  },
+)
+
 test('equal halves without a store go on counting, and add their counts afterwards', async () => {
   await using cluster = await settled({ nodes: 2, options: { logger: false } })
   const stores = cluster.nodes.map((node) => expressStore(node, 'api'))

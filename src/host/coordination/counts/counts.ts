@@ -24,6 +24,7 @@ import { CountTable } from './count-table.ts'
 import { type Body, Courier, HOLD_MS } from './courier.ts'
 import { isMarked, type Keeper, Keepers, type Role, readStatus } from './keepers.ts'
 import { KeptCounts } from './kept-counts.ts'
+import { LastAnswers } from './last-answers.ts'
 import { RECALL_KEYS_MAX, Recalls } from './recalls.ts'
 import { Router } from './router.ts'
 import { Shares } from './shares.ts'
@@ -127,11 +128,11 @@ export class Counts {
       recalls,
       stored,
     })
+    const answers = new LastAnswers(keepers)
     const router = new Router({
-      ...{ host, keepers, courier, kept, quietMs },
+      ...{ host, keepers, courier, kept, answers, quietMs },
       refusalOf: (change, owner, hasPassed) => this.#refusalOf(change, owner, hasPassed),
       onApply: (now) => this.#blocks.check(now),
-      onCount: (change, count, now) => this.#shares.learn(change, count, now),
       onAnswer: onNews,
       onDispute: (owner) => this.#onDispute(owner),
     })
@@ -150,6 +151,7 @@ export class Counts {
       keepers,
       courier,
       router,
+      answers,
       onLost: this.#overflow(UNREPORTED),
     })
     this.#moved = new WaitGroup(clock, () => !transfers.isBusy)

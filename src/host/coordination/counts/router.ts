@@ -22,6 +22,7 @@ import {
 import { type Body, type Courier, HOLD_MS, LATE_WITHIN_MS, QUIET_MS } from './courier.ts'
 import type { Keepers } from './keepers.ts'
 import type { KeptCounts } from './kept-counts.ts'
+import type { LastAnswers } from './last-answers.ts'
 
 const GIVE_UP_MS = 15_000
 const PASSED_OVER_MAX = 64
@@ -42,6 +43,7 @@ export interface RouterParts {
   readonly keepers: Keepers
   readonly courier: Courier
   readonly kept: KeptCounts
+  readonly answers: LastAnswers
   readonly quietMs: (name: string) => Millis
   /** Why this node cannot know the count; undefined if it can. Hits that have passed must be counted in any case. */
   readonly refusalOf: (
@@ -51,7 +53,6 @@ export interface RouterParts {
   ) => Error | undefined
   /** Called before a change is applied here, with the time. */
   readonly onApply: (now: Millis) => void
-  readonly onCount: (change: Change, count: Count, now: Millis) => void
   readonly onAnswer: (from: string, answer: Body) => void
   /** Another member takes this node for the owner of a key that it gives to this member. Resolves when the placement changes. */
   readonly onDispute: (owner: string) => Promise<unknown>
@@ -73,7 +74,7 @@ export class Router {
   apply(change: Change, owner: string | undefined, now: Millis): Count | Promise<Count> {
     const { host, kept } = this.#parts
     const isHere = (owner ?? host.selfName) === host.selfName
-    if (isHere && kept.waitOf(change, now) === undefined) return kept.apply(change, now)
+    if (isHere && kept.waitOf(change, now) === undefined) return this.#applyHere(change, now)
     return new Promise((resolve, reject) =>
       this.send({ change, caller: { resolve, reject }, onEnd: undefined, sinceMs: undefined }),
     )
@@ -90,9 +91,15 @@ export class Router {
       return fail(call, new HearsayError('HEARSAY_TIMEOUT', STILL_MOVING))
     if (owner !== undefined && owner !== host.selfName) return this.#add(owner, call)
     const wait = kept.waitOf(change, now)
-    if (wait === undefined) return succeed(call, kept.apply(change, now))
+    if (wait === undefined) return succeed(call, this.#applyHere(change, now))
     call.sinceMs ??= now
     void waitAtMost(host.clock, { timeoutMs: HOLD_MS }, wait).then(() => this.send(call))
+  }
+
+  #applyHere(change: Change, now: Millis): Count {
+    const { answers, kept } = this.#parts
+    const count = kept.apply(change, now)
+    return answers.mayBeAhead ? answers.note(change, count, now) : count
   }
 
   #add(owner: string, call: Call): void {
@@ -117,7 +124,7 @@ export class Router {
   }
 
   #sendBatch(owner: string, calls: readonly Call[]): void {
-    const { courier, host, keepers, kept, onAnswer, onCount } = this.#parts
+    const { answers, courier, host, keepers, kept, onAnswer } = this.#parts
     const body = {
       changes: calls.map(({ change }) => writeChange(change)),
       isRepeat: calls[0]?.sinceMs !== undefined || undefined,
@@ -132,9 +139,8 @@ export class Router {
       for (const [at, call] of calls.entries()) {
         const count = outcomes[at]
         if (count === undefined) call.sinceMs ??= now
-        else onCount(call.change, count, now)
         if (count === undefined) this.send(call)
-        else succeed(call, count)
+        else succeed(call, answers.note(call.change, count, now))
       }
     }
     const read = (answer: Body, isLate: boolean) => {

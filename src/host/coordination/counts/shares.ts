@@ -18,6 +18,7 @@ import { leftMsOf } from './count-row.ts'
 import { isNear } from './count-table.ts'
 import type { Courier } from './courier.ts'
 import type { Keepers } from './keepers.ts'
+import type { LastAnswers } from './last-answers.ts'
 import { hitsOfShare, SHARE_MAX, SHARED_LIMIT_MIN } from './recalls.ts'
 import type { Call, Router } from './router.ts'
 
@@ -26,7 +27,6 @@ const REPORT_MS = 100
 const RETRY_MS = 400
 /** Further keys wait for their owners, so that a loop cannot pile up hits. */
 const OPEN_KEYS_MAX = 20_000
-const KNOWN_KEYS_MAX = 20_000
 const CLOSED_KEYS_MAX = 50_000
 
 export interface SharesParts {
@@ -34,6 +34,7 @@ export interface SharesParts {
   readonly keepers: Keepers
   readonly courier: Courier
   readonly router: Router
+  readonly answers: LastAnswers
   /** Called for hits that have passed, and that no owner has taken. */
   readonly onLost: (hits: number) => void
 }
@@ -59,8 +60,6 @@ export class Shares {
   readonly #parts: SharesParts
   readonly #grantByOwner = new Map<string, Grant>()
   readonly #openByKey = new Map<string, Open>()
-  /** The last answers of the owners, from which estimates begin. */
-  readonly #known = new ExpiringRows<{ hits: number; untilMs: Millis }>(KNOWN_KEYS_MAX)
   readonly #closed = new ExpiringRows<{ readonly untilMs: Millis }>(CLOSED_KEYS_MAX)
   readonly #report: Deadline
   /** All keys are closed until then: the table had no room for one, or this node stops. */
@@ -80,7 +79,7 @@ export class Shares {
     const { key, hits, limit, windowMs } = change
     if (limit < SHARED_LIMIT_MIN && this.isIdle) return undefined
     const open = this.#openByKey.get(key)
-    const last = this.#known.get(key, now)
+    const last = this.#parts.answers.get(key, now)
     const openHits = (open?.hits ?? 0) + hits
     const room = isNear(last?.hits ?? 0, limit) ? 0 : this.#roomFor(change, owner, now)
     if (room === 0 || openHits > room) return void this.#sendUnsent(open)
@@ -112,16 +111,6 @@ export class Shares {
     if (now < this.#closedUntilMs || this.#closed.get(key, now) !== undefined) return 0
     if (this.#openByKey.size >= OPEN_KEYS_MAX || (hits === 0 && isSigned)) return 0
     return hitsOfShare(limit, this.#shareFrom(owner, now))
-  }
-
-  /** Notes the answer of another member. */
-  learn({ key, how, limit }: Change, { hits, leftMs }: Count, now: Millis): void {
-    if (how === 'delete' || hits === 0) return this.#known.delete(key)
-    if (limit < SHARED_LIMIT_MIN) return
-    const [known, untilMs] = [this.#known.get(key, now), leftMs === -1 ? NEVER : now + leftMs]
-    if (known === undefined) return void this.#known.setEvicting(key, { hits, untilMs }, now)
-    known.hits = hits
-    known.untilMs = untilMs
   }
 
   // ---- reports ----------------------------------------------------------------------------
