@@ -17,6 +17,8 @@ import { reconcileWith } from './table-digests.ts'
 /** A larger table travels as a digest. Members that have started together also send theirs together. */
 const WHOLE_ROWS_MAX = 128
 const COMPARE_LATEST_MS = 3000
+/** The former parents of a leaf compare with it for this long, since it may not know the new ones. */
+const NEW_PARENT_MS = 10_000
 /** About this many members look the seeds up in a round, which spares the name server. */
 const LOOK_UPS = 8
 /**
@@ -58,7 +60,7 @@ export function earlyPushPull(parts: Parts): void {
   if (parts.membership.leaving) return
   const restsAt = comparisonMs(parts)
   if (restsAt > now) return timers.set('early-push-pull', restsAt, { kind: 'early-push-pull' })
-  for (const leaf of members.ownLeaves()) compareWith(parts, leaf)
+  for (const leaf of members.ownLeaves(now - NEW_PARENT_MS)) compareWith(parts, leaf)
   const { plain, successor } = ringNeighbours(parts)
   if (plain.length === 0 && successor === undefined) return
   parts.counters.add('early_push_pulls_total')
