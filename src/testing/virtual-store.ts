@@ -13,8 +13,6 @@ export interface VirtualStore extends StateStore {
   readonly calls: number
   /** The size of all that it holds. */
   readonly bytes: number
-  /** Keeps a row by which two halves of the voters find the one that goes on. */
-  settle(label: string, row: RankedRow, signal?: AbortSignal): Promise<RankedRow>
   /** Returns a function that undoes all later writes, as a restore does, or a failover to a replica that lags. */
   backUp(): () => void
 }

@@ -24,9 +24,9 @@ export interface StateStore {
   posts(label: string, signal?: AbortSignal): Promise<readonly Post[]>
   /**
    * In one atomic step, keeps a row unless the key has one of the same or a higher rank. Resolves with the row that the
-   * key has then. A row must last for 35 days after the last call for it. Without this method, the store breaks no tie.
+   * key has then. A row must last for 35 days after the last call for it.
    */
-  settle?(label: string, row: RankedRow, signal?: AbortSignal): Promise<RankedRow>
+  settle(label: string, row: RankedRow, signal?: AbortSignal): Promise<RankedRow>
   /** Closes its connection once the calls so far have ended. A later call opens another one. */
   release?(): Promise<void>
 }

@@ -269,7 +269,6 @@ export class VirtualNodes {
 
 /** A crashed node is closed, which stores its last changes. A real process could not, so they go nowhere. */
 function untilCrash(store: StateStore, hasCrashed: () => boolean): StateStore {
-  const settle = store.settle?.bind(store)
   return {
     read: (...given) => store.read(...given),
     begin: (...given) => (hasCrashed() ? Promise.resolve() : store.begin(...given)),
@@ -277,9 +276,7 @@ function untilCrash(store: StateStore, hasCrashed: () => boolean): StateStore {
     has: (...given) => (hasCrashed() ? Promise.resolve(true) : store.has(...given)),
     post: (...given) => (hasCrashed() ? Promise.resolve() : store.post(...given)),
     posts: (...given) => store.posts(...given),
-    ...(settle && {
-      settle: (...given) => (hasCrashed() ? new Promise(() => {}) : settle(...given)),
-    }),
+    settle: (...given) => (hasCrashed() ? new Promise(() => {}) : store.settle(...given)),
     ...(store.release && { release: store.release.bind(store) }),
   }
 }

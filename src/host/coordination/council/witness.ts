@@ -58,9 +58,8 @@ export class Witness {
     this.#confirmation = parts.host.clock.alarm(() => void this.#confirm())
   }
 
-  /** A store that was written for an earlier release lacks the method, and so breaks no tie. */
   get hasStore(): boolean {
-    return this.#parts.store?.settle !== undefined
+    return this.#parts.store !== undefined
   }
 
   /** Undefined until the store has answered this node. */
@@ -107,7 +106,7 @@ export class Witness {
     const { host, label, store } = this.#parts
     if (this.#isClosed) return undefined
     const call = new AbortController()
-    const ask = async () => fieldsOf(await store?.settle?.(label, offer, call.signal))
+    const ask = async () => fieldsOf(await store?.settle(label, offer, call.signal))
     this.#calls.add(call)
     const limits = { timeoutMs: CALL_MS, signal: call.signal }
     const { rank, text } = Object(await waitAtMost(host.clock, limits, ask()))

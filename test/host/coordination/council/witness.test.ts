@@ -159,15 +159,12 @@ describe('the first voter breaks the tie if the second has', () => {
   const states = {
     'no store': () => ({}),
     'another store': () => ({ store: virtualStore() }),
-    'a store without the method': (store: StateStore) => ({
-      store: { ...store, settle: undefined },
-    }),
   }
   test.each(Object.entries(states))('%s', async (_, stateOf) => {
     await using rig = await besideStore(1)
     const { cluster } = rig
     await lockMs(cluster, 'n1')
-    await cluster.add('n2', { state: stateOf(rig.store) } as never)
+    await cluster.add('n2', { state: stateOf() } as never)
     await cluster.run(5000)
     expect(await seatsOf(cluster)).toEqual(['n1', 'n2'])
     cluster.partition(['n1'])
