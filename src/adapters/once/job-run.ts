@@ -42,6 +42,8 @@ export interface DueRun extends PlannedRun {
   runner?: string | undefined
 }
 
+const THROWN_LATE =
+  'a scheduled job has thrown after leave() or the end of its lease, so its run counts as cut off'
 /** Leaves room for the time in a key. */
 const NAME_LENGTH_MAX = KEY_LENGTH_MAX - ' 2000-01-01T00:00:00.000Z'.length
 
@@ -85,8 +87,13 @@ export async function runJob(
   } catch (error) {
     errors.push(error)
   }
-  // Most jobs stop by throwing the reason of their signal, which would end a process without a handler.
   const thrown = [...errors, ...caught]
+  // A shutdown closes the database under a job that has not read its signal.
+  if (taken === undefined && thrown.length > 0) {
+    taken = lease.signal
+    if (taken.aborted) loggerOf(host.node).warn({ ...fieldsOf(due), err: thrown[0] }, THROWN_LATE)
+  }
+  // Most jobs stop by throwing the reason of their signal, which would end a process without a handler.
   const result = taken?.aborted ? 'interrupted' : thrown.length > 0 ? 'failed' : 'succeeded'
   if (result === 'failed') due.errors.push(...errors)
   end(result, thrown[0])

@@ -71,6 +71,23 @@ test.each([
   expect(rig.lost()).toBe(0)
 })
 
+test('a run is repeated if the shutdown closes the database under a job that has not read its signal', async () => {
+  const lines: string[] = []
+  await using cluster = await settled({
+    nodes: 2,
+    options: { logger: loggerTo(lines), livesOn: true },
+  })
+  const [query, begun] = [Promise.withResolvers<void>(), [] as string[]]
+  for (const node of cluster.nodes)
+    void runOnce(node, 'billing', (_: object) => begun.push(node.name) === 1 && query.promise)(TICK)
+  await cluster.run(500)
+  await cluster.complete(cluster.node(begun[0] as string).leave())
+  query.reject(new Error('the pool has ended'))
+  await cluster.run(5000)
+  expect(begun.toSorted()).toEqual(['n1', 'n2'])
+  expect(lines.filter((line) => line.includes('counts as cut off'))).toHaveLength(1)
+})
+
 test('without takeOver, one later member reports the loss', async () => {
   await using rig = await rigWith({ takeOver: false }, MINUTE_MS)
   await rig.begin(['n1'])
