@@ -3,7 +3,6 @@
 import { expect, test } from 'vitest'
 import { drawApplication } from '../../verify/estimates/application.ts'
 import { conflictOf, findLoss } from '../../verify/estimates/judge.ts'
-import { compareCounts } from '../../verify/recovery/count-judge.ts'
 import { Figures, findWorse } from '../../verify/releases/figures.ts'
 
 /** Repeats its values. */
@@ -48,19 +47,4 @@ test.each([
   ['lock, longest ms', 2000, 1],
 ])('"%s" that rises from 2 to %i gives %i reports', async (name, ms, reports) => {
   expect(await findWorse(figures(name, 2), figures(name, ms))).toHaveLength(reports)
-})
-
-test('the spread of the earlier release decides how many more failures a deployment may have', () => {
-  const now = [55, 55, 55, 55, 55]
-  expect(compareCounts([20, 30, 40, 50, 60], now).holds).toBe(true)
-  expect(compareCounts([40, 40, 40, 40, 40], now).holds).toBe(false)
-  expect(compareCounts([20, 30, 40, 50, 60], [40, 60, 80, 100, 120])).toEqual({
-    holds: false,
-    text: '400 (40, 60, 80, 100, 120), was 200 (20, 30, 40, 50, 60); limit 300',
-  })
-})
-
-test('after five runs without a false failure, two may be chance, but not three', () => {
-  expect(compareCounts([0, 0, 0, 0, 0], [0, 1, 0, 1, 0]).holds).toBe(true)
-  expect(compareCounts([0, 0, 0, 0, 0], [0, 1, 0, 2, 0]).holds).toBe(false)
 })

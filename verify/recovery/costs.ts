@@ -1,6 +1,6 @@
 // The CPU time that work takes in the model, and its calibration against real processes.
 
-import { RATES, type Tally } from './application.ts'
+import { RATES, sumOf, type Tally } from './application.ts'
 import type { Mix } from './real-member.ts'
 import type { RealService } from './real-service.ts'
 import { nextSecond } from './scenario.ts'
@@ -33,7 +33,7 @@ export async function calibrate(service: RealService): Promise<void> {
     await service.load(rates)
     const fromMs = await nextSecond(service)
     await service.run(SECONDS * 1000)
-    tallies.push(await service.tally(fromMs, SECONDS))
+    tallies.push(sumOf(await service.tallies(fromMs, SECONDS)))
   }
   await service.close()
   const costs = bestCosts(tallies)

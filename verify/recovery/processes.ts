@@ -1,8 +1,9 @@
 // Gives a check access to the virtual processes of a build, before their nodes start.
 
+import type { Node } from 'hearsay'
 import type { ManualClock, SimNodeOptions } from 'hearsay/testing'
 import type { Transport } from '#internal/node'
-import { type Build, type Edit, type Library, loadLibrary } from '../releases/library.ts'
+import { type Edit, type Library, loadLibrary } from '../releases/library.ts'
 
 type Clock = Pick<ManualClock, 'alarm' | 'now' | 'soon' | 'wallOffset'>
 export type TransportInput = Parameters<Parameters<Transport['listen']>[0]>[0]
@@ -31,8 +32,8 @@ const QUICK_TURNS: Edit = {
   to: 'process.nextTick(resolve)',
 }
 
-export function loadWithProcesses(build: Build): Promise<Library> {
-  return loadLibrary(build, [HOOK, QUICK_TURNS])
+export function loadWithProcesses(): Promise<Library> {
+  return loadLibrary('today', [HOOK, QUICK_TURNS])
 }
 
 /** Options for nodes whose clocks are unrelated, as those of real hosts can be. */
@@ -45,6 +46,11 @@ export function processOptions(
     onProcess?.(process)
   }
   return { logger: false, [Symbol.for(OPTION)]: hook }
+}
+
+/** The names of the voters, as `hearsay doctor` reads them. */
+export function votersOf(node: Node): readonly string[] {
+  return Reflect.get(node, Symbol.for('hearsay.activity')).council().seats
 }
 
 /** Moves the monotonic clock, and leaves the wall clock as it is. */

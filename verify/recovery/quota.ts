@@ -5,6 +5,11 @@ const PERIOD_MS = 100
 /** A whole core, in ms of CPU time a second. One event loop cannot use more. */
 export const UNLIMITED = 1000
 
+/** The least quota that docs/performance/cpu.md advises, for the calm need of the busiest member. */
+export function advisedMillicores(busiestMillicores: number): number {
+  return Math.max(100, 2 * Math.round(busiestMillicores))
+}
+
 export class Quota {
   millicores = UNLIMITED
   #periodEndMs: number

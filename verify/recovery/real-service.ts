@@ -2,7 +2,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises'
 import { stopAll, Worker } from '../../bench/support/processes.ts'
-import { sumOf, type Tally } from './application.ts'
+import type { Tally } from './application.ts'
 import { UNLIMITED } from './quota.ts'
 import type { Commands, Mix } from './real-member.ts'
 import type { Service } from './scenario.ts'
@@ -52,7 +52,7 @@ export class RealService implements Service {
     await Promise.all(leaving.map(({ worker }) => worker.ask('leave')))
   }
 
-  async lose(): Promise<void> {
+  async lose(): Promise<never> {
     throw new Error('processes on loopback have no host to lose; choose another trigger')
   }
 
@@ -66,8 +66,8 @@ export class RealService implements Service {
     await Promise.all(this.#members.map(({ worker }) => worker.ask('load', rates)))
   }
 
-  async tally(fromMs: number, seconds: number): Promise<Tally> {
-    return sumOf(await Promise.all(this.#workers.map((one) => one.ask('tally', fromMs, seconds))))
+  tallies(fromMs: number, seconds: number): Promise<readonly Tally[]> {
+    return Promise.all(this.#workers.map((one) => one.ask('tally', fromMs, seconds)))
   }
 
   close(): Promise<void> {

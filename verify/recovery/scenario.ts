@@ -1,7 +1,16 @@
-// Plays one overload on a virtual or real service, and judges the recovery. The service first runs without
-// a limit, which shows its calm need of CPU time. Then each member gets a multiple of that, and the trigger comes.
+// Plays one overload on a virtual or real service, and judges it by the promise of docs/performance/cpu.md.
+// The service first runs without a limit, which shows the calm need of its busiest member. Then each member
+// gets the quota that the manual advises for that need, and the trigger comes.
 
-import { type Rates, ratesOf, type Tally } from './application.ts'
+import { type Rates, ratesOf, sumOf, type Tally } from './application.ts'
+import { judge, type Measured, type Verdict } from './judge.ts'
+import { advisedMillicores } from './quota.ts'
+
+/** How many voters there were, and how many of them a lost host has taken. */
+export interface Loss {
+  readonly voters: number
+  readonly lost: number
+}
 
 export interface Service {
   readonly nowMs: number
@@ -13,37 +22,46 @@ export interface Service {
   /** The oldest members leave. */
   leave(count: number): Promise<void>
   /** The host of the oldest members falls silent. */
-  lose(count: number): Promise<void>
+  lose(count: number): Promise<Loss>
   /** Sets the quota of each member. */
   limit(millicores: number): Promise<void>
   /** Sets the calls a second of each member. */
   load(rates: Rates): Promise<void>
-  tally(fromMs: number, seconds: number): Promise<Tally>
+  /** One for each member that has ever run. */
+  tallies(fromMs: number, seconds: number): Promise<readonly Tally[]>
   close(): Promise<void>
 }
 
 export interface Scenario {
   readonly members: number
   readonly trigger: keyof typeof TRIGGERS
-  /** The quota, as a multiple of the calm need. */
-  readonly headroom: number
+  /** The quota of each member. Default: the advised one. */
+  readonly millicores?: number | undefined
   /** A multiple of the usual rates of calls. */
   readonly load: number
   /** The members that a deployment replaces at once. Default: a quarter, as in Kubernetes. */
   readonly surge?: number | undefined
-  /** The judged time begins so long after the trigger has ended. */
-  readonly afterSeconds: number
 }
 
-type Trigger = (service: Service, scenario: Scenario, need: number) => Promise<void>
+interface Millicores {
+  /** The calm need of the average member. */
+  readonly need: number
+  readonly quota: number
+}
+
+type Trigger = (
+  service: Service,
+  scenario: Scenario,
+  cpu: Millicores,
+) => Promise<void> | Promise<Loss>
 
 export const TRIGGERS = {
   none: async () => {},
   /** Half of the calm need for 20 s. */
-  async throttling(service, { headroom }, need) {
+  async throttling(service, _, { need, quota }) {
     await service.limit(need / 2)
     await service.run(20_000)
-    await service.limit(need * headroom)
+    await service.limit(quota)
   },
   /** Five times the calls for 5 s. */
   async burst(service, { members, load }) {
@@ -52,7 +70,7 @@ export const TRIGGERS = {
     await service.load(ratesOf({ members, load }))
   },
   /** Replaces all members. A new pod takes 10 s to become ready. */
-  async deployment(service, { members, surge }: Pick<Scenario, 'members' | 'surge'>) {
+  async deployment(service, { members, surge }) {
     const step = surge ?? Math.ceil(members / 4)
     for (let rest = members; rest > 0; rest -= step) {
       await service.add(Math.min(step, rest))
@@ -66,14 +84,10 @@ export const TRIGGERS = {
 
 const JUDGED_SECONDS = 10
 /** The time limit of a call. */
-export const OUTCOME_MS = 5000
-const LATE_SHARE_MAX = 0.02
-const BYTES_FACTOR_MAX = 1.5
-
-export interface Verdict {
-  readonly holds: boolean
-  readonly text: string
-}
+const OUTCOME_MS = 5000
+const RECOVERY_SECONDS = 30
+/** Locks wait so long for most voters, by docs/guarantees/partitions.md: a DNS cache of 30 s lists the members here. */
+const LOST_VOTERS_SECONDS = 120
 
 /** Waits for the start of a tally, and returns that time. */
 export async function nextSecond(service: Service): Promise<number> {
@@ -87,42 +101,25 @@ export async function play(service: Service, scenario: Scenario): Promise<Verdic
   await service.load(ratesOf(scenario))
   await service.run(service.warmUpSeconds * 1000)
   const calm = await measure(service, 0)
-  await service.limit(calm.each('cpuMs') * scenario.headroom)
+  const quota = scenario.millicores ?? advisedMillicores(calm.busiestMillicores)
+  await service.limit(quota)
   const startMs = await nextSecond(service)
-  await TRIGGERS[scenario.trigger](service, scenario, calm.each('cpuMs'))
-  await service.run(scenario.afterSeconds * 1000)
+  const need = calm.cpuMs / calm.size / calm.seconds
+  const loss = await TRIGGERS[scenario.trigger](service, scenario, { need, quota })
+  const waitSeconds = loss && loss.lost > loss.voters / 2 ? LOST_VOTERS_SECONDS : RECOVERY_SECONDS
+  await service.run(waitSeconds * 1000)
   const seconds = Math.floor((service.nowMs - startMs) / 1000)
   const after = await measure(service, OUTCOME_MS)
-  const meanwhile = await service.tally(startMs, seconds)
+  const meanwhile = sumOf(await service.tallies(startMs, seconds))
   await service.close()
-  return judge(calm, meanwhile, after)
+  const isDeployment = scenario.trigger === 'deployment'
+  return judge({ calm, quota, meanwhile, waitSeconds, after, isDeployment })
 }
 
-async function measure(service: Service, waitMs: number) {
+async function measure(service: Service, waitMs: number): Promise<Measured> {
   const fromMs = await nextSecond(service)
   await service.run(JUDGED_SECONDS * 1000 + waitMs)
-  const [tally, size] = [await service.tally(fromMs, JUDGED_SECONDS), service.size]
-  /** A figure for one member and one second. */
-  const each = (name: keyof Tally) => tally[name] / size / JUDGED_SECONDS
-  return { size, each, ...tally }
-}
-
-type Measured = Awaited<ReturnType<typeof measure>>
-
-function judge(calm: Measured, meanwhile: Tally, after: Measured): Verdict {
-  const failed = after.calls - after.succeeded
-  const lateCalls = 1 - after.prompt / after.calls
-  const lateMessages = 1 - after.delivered / after.published / after.size
-  const factor = (name: keyof Tally) => after.each(name) / calm.each(name)
-  const isPrompt = Math.max(lateCalls, lateMessages) <= LATE_SHARE_MAX
-  const percent = (share: number) => `${(100 * share).toFixed(1)}%`
-  return {
-    holds: failed === 0 && isPrompt && factor('bytes') < BYTES_FACTOR_MAX,
-    text: [
-      `calm need ${calm.each('cpuMs').toFixed()}m`,
-      `meanwhile ${meanwhile.calls - meanwhile.succeeded} of ${meanwhile.calls} calls failed, with ${meanwhile.suspicions} suspicions and ${meanwhile.failures} failures`,
-      `afterwards ${failed} failed, ${percent(lateCalls)} of calls and ${percent(lateMessages)} of messages late`,
-      `bytes ×${factor('bytes').toFixed(2)}, CPU ×${factor('cpuMs').toFixed(2)}, TCP writes ×${factor('writes').toFixed(2)}`,
-    ].join('; '),
-  }
+  const tallies = await service.tallies(fromMs, JUDGED_SECONDS)
+  const busiestMillicores = Math.max(...tallies.map(({ cpuMs }) => cpuMs)) / JUDGED_SECONDS
+  return { ...sumOf(tallies), size: service.size, seconds: JUDGED_SECONDS, busiestMillicores }
 }

@@ -2,8 +2,8 @@
 
 import { Random } from 'hearsay/core'
 import type { Cluster, Library } from '../releases/library.ts'
+import type { Verdict } from './judge.ts'
 import { processOptions } from './processes.ts'
-import type { Verdict } from './scenario.ts'
 
 const STEP_MESSAGES_MAX = 40
 const DELIVERY_PACKETS_MAX = 2.3

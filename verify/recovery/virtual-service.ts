@@ -12,20 +12,18 @@ import {
   type Tally,
 } from './application.ts'
 import { MeteredLoop } from './metered-loop.ts'
-import { processOptions } from './processes.ts'
+import { processOptions, votersOf } from './processes.ts'
 import { Quota, UNLIMITED } from './quota.ts'
-import type { Service } from './scenario.ts'
+import type { Loss, Service } from './scenario.ts'
 
 /** A deployment goes on after this time, even if a start or a leave has not ended. */
 const STEP_MS_MAX = 30_000
 
 export class VirtualService implements Service {
   readonly warmUpSeconds = 20
-  /** The members that some node has declared failed. */
-  readonly declaredFailed = new Set<string>()
   readonly #library: Library
   readonly #random: () => number
-  readonly #tallies = new Tallies()
+  readonly #talliesByName = new Map<string, Tallies>()
   /** The members that take calls, the oldest first. */
   readonly #loopByName = new Map<string, MeteredLoop>()
   #cluster!: Cluster
@@ -66,8 +64,11 @@ export class VirtualService implements Service {
     return this.#within(this.#remove(count).map((name) => this.#cluster.node(name).leave()))
   }
 
-  async lose(count: number): Promise<void> {
-    for (const name of this.#remove(count)) this.#cluster.crash(name)
+  async lose(count: number): Promise<Loss> {
+    const names = this.#remove(count)
+    const voters = votersOf(this.#cluster.node(this.#cluster.names.at(-1) as string))
+    for (const name of names) this.#cluster.crash(name)
+    return { voters: voters.length, lost: voters.filter((name) => names.includes(name)).length }
   }
 
   async limit(millicores: number): Promise<void> {
@@ -79,8 +80,8 @@ export class VirtualService implements Service {
     this.#rates = rates
   }
 
-  async tally(fromMs: number, seconds: number): Promise<Tally> {
-    return this.#tallies.sum(fromMs, seconds)
+  async tallies(fromMs: number, seconds: number): Promise<readonly Tally[]> {
+    return [...this.#talliesByName.values()].map((one) => one.sum(fromMs, seconds))
   }
 
   close(): Promise<void> {
@@ -91,8 +92,13 @@ export class VirtualService implements Service {
     return processOptions(this.#random, (process) => {
       const quota = new Quota(-1000 * this.#random())
       quota.millicores = this.#millicores
-      this.#loopByName.set(process.name, new MeteredLoop(process, quota, this.#tallies))
+      const tallies = this.#talliesOf(process.name)
+      this.#loopByName.set(process.name, new MeteredLoop(process, quota, tallies))
     })
+  }
+
+  #talliesOf(name: string): Tallies {
+    return this.#talliesByName.getOrInsertComputed(name, () => new Tallies())
   }
 
   #remove(count: number): readonly string[] {
@@ -107,14 +113,13 @@ export class VirtualService implements Service {
   }
 
   async #serve(name: string): Promise<void> {
-    const [node, random, tallies] = [this.#cluster.node(name), this.#random, this.#tallies]
+    const [node, random, tallies] = [this.#cluster.node(name), this.#random, this.#talliesOf(name)]
     const arrive = runApplication(node, {
       now: () => this.nowMs,
       random,
       tallies,
       ...this.#library,
     })
-    node.on('member-failed', ({ member }) => this.declaredFailed.add(member.name))
     await node.ready()
     for (const kind of KINDS) {
       const plan = () => this.#cluster.after(gapMs(this.#rates[kind], random), call)
