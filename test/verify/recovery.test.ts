@@ -49,9 +49,11 @@ async function played(script: Script) {
 }
 
 test.each([
-  [[20, 30], 100],
-  [[60, 135], 270],
-])('members that need %j get %im', async (millicores, quota) => {
+  [2, 30, 100],
+  [32, 90, 180],
+  [33, 90, 270],
+])('%i members whose busiest one needs %im get %im', async (members, busiest, quota) => {
+  const millicores = Array.from({ length: members }, (_, at) => (at === 0 ? busiest : 20))
   expect(await played({ millicores })).toMatchObject({ quotas: [quota], holds: true })
 })
 

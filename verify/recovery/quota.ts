@@ -6,8 +6,8 @@ const PERIOD_MS = 100
 export const UNLIMITED = 1000
 
 /** The least quota that docs/performance/cpu.md advises, for the calm need of the busiest member. */
-export function advisedMillicores(busiestMillicores: number): number {
-  return Math.max(100, 2 * Math.round(busiestMillicores))
+export function advisedMillicores(members: number, busiestMillicores: number): number {
+  return Math.max(100, (members > 32 ? 3 : 2) * Math.round(busiestMillicores))
 }
 
 export class Quota {

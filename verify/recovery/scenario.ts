@@ -101,7 +101,7 @@ export async function play(service: Service, scenario: Scenario): Promise<Verdic
   await service.load(ratesOf(scenario))
   await service.run(service.warmUpSeconds * 1000)
   const calm = await measure(service, 0)
-  const quota = scenario.millicores ?? advisedMillicores(calm.busiestMillicores)
+  const quota = scenario.millicores ?? advisedMillicores(calm.size, calm.busiestMillicores)
   await service.limit(quota)
   const startMs = await nextSecond(service)
   const need = calm.cpuMs / calm.size / calm.seconds
