@@ -6,6 +6,7 @@ import { areWorkers, type Call, type MakeWorkload, NEVER, type Run, type World }
 import { textOf } from './arrivals.ts'
 import { stopsIn } from './conditions.ts'
 import { ghostsIn } from './detection.ts'
+import { rejectsAsCutOff } from './lost-hosts.ts'
 
 const KILLS = ['kill', 'kill-many', 'crash', 'crash-many', 'move']
 /** The times before a kill, in delays of the network. */
@@ -41,6 +42,7 @@ function checkTime(world: World, call: Call<unknown>): void {
   const isCalm = world.isHealthy(atMs, settledMs) && !world.hasWrongClock(atMs, settledMs)
   const stops = [...stopsIn(world, atMs, settledMs), ...ghostsIn(world, atMs, settledMs)]
   if (!isCalm || stops.length > 0 || run.readyMs > atMs || world.plan.hasTinyLimits) return
+  if (call.what === 'last broadcast' && rejectsAsCutOff(world, call, 'unconfirmed')) return
   const limitMs = RESOLVES_MS + 20 * world.plan.delayMs + world.slackMs
   world.checkTime('effect resolves in time', call, error ? NEVER : settledMs, limitMs)
 }

@@ -6,6 +6,7 @@ import { expressStore, type WindowStore } from 'hearsay/limits'
 import { type Call, type MakeWorkload, NEVER, type Run, type World } from '../world.ts'
 import { Bursts, LAG_DELAYS, LAG_MS, TRIES_MAX } from './bursts.ts'
 import { isCalm, isConnected, REFILL_MS, stopsIn, wasEmpty } from './conditions.ts'
+import { rejectsAsCutOff } from './lost-hosts.ts'
 
 const ACTIVE_MS = 5000
 /** The last calls have ended by then. */
@@ -116,7 +117,7 @@ function checkCount(world: World, key: string, read: Call<number>, hits: readonl
 function checkLogins(world: World, logins: readonly Hit[]): void {
   for (const login of logins) {
     const { atMs, error, settledMs, value } = login
-    if (!isCalm(world, atMs, settledMs)) continue
+    if (!isCalm(world, atMs, settledMs) || rejectsAsCutOff(world, login, 'unreachable')) continue
     if (error && mustAnswer(world, login)) world.report('errors', login, `fails: ${error.message}`)
     if (value === undefined) continue
     const earlier = logins.filter((one) => one.settledMs < atMs && mustLast(world, one, settledMs))
