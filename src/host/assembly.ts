@@ -156,11 +156,9 @@ function addMessaging(parts: ReturnType<typeof addNetwork>) {
   links.listen(messenger)
   const reader = new Reader(machine, steady, selfName, links, messenger.slowMembers)
   messenger.gap.on((topics) => hub.emit({ kind: 'gap', atMs: reader.unixMs(), missed: 0, topics }))
-  const separation = new Separation({
-    ...parts,
-    joinedMs: () => readiness.caughtUpMs,
-    onGap: () => hub.emitPossibleGap(messenger.topics.subscribed()),
-  })
+  const onGap = () => hub.emitPossibleGap(messenger.topics.subscribed())
+  messenger.writes.arrivedLate.on(onGap)
+  const separation = new Separation({ ...parts, joinedMs: () => readiness.caughtUpMs, onGap })
   const broadcasting = new Broadcasting({
     ...parts,
     reader,

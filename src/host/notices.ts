@@ -80,11 +80,14 @@ export function passNotice(to: Assembly, notice: Notice): void {
 
 function afterWrites(
   { messenger }: Assembly,
-  { author, from, marks }: Extract<Notice, { kind: 'event' | 'topic-event' }>,
+  notice: Extract<Notice, { kind: 'event' | 'topic-event' }>,
   pass: () => void,
 ): void {
+  const { author, from, marks } = notice
+  // The messages of topics stay behind those of an earlier process, since a subscriber takes each new run for the present one.
+  const run = notice.kind === 'event' ? notice.run : undefined
   if (author === undefined) pass()
-  else messenger.writes.passEvent(author, { marks, from, pass })
+  else messenger.writes.passEvent({ author, run, marks, from, pass })
 }
 
 /** The application can listen only once `createNode` has resolved, so it then gets the joins that it has missed. */

@@ -53,7 +53,8 @@ export const errorTable = {
         next: 'The message says what it waited for. Repeat it, or raise `timeoutMs`.',
       },
       overloaded: {
-        cause: 'Load shedding: the receiver expected to miss the deadline of the request.',
+        cause:
+          'Load shedding: the receiver expected to miss the deadline of the request, or has lacked earlier writes of the caller for 10 s.',
         retry: 'Safe after a pause: the handler did not run.',
         next: 'Send less, or add members with [that handler](troubleshooting/requests.md#an-overloaded-handler).',
       },

@@ -358,6 +358,8 @@ export type Notice =
       readonly from: string
       /** Its author; undefined if a Serf agent did not name it. */
       readonly author?: string | undefined
+      /** Tells the process runs of its author apart. */
+      readonly run?: number | undefined
       /** The encoded write marks of its author. */
       readonly marks?: Uint8Array | undefined
     }

@@ -105,8 +105,9 @@ function deliver(parts: EventParts, event: SerfEvent, from: string): void {
     return
   }
   parts.counters.add('events_delivered_total')
-  const author = origin?.author
-  notify(parts, { kind: 'event', event: { ltime, name }, payload, coalesce, from, author, marks })
+  const [author, run] = [origin?.author, origin?.generation]
+  const id = { ltime, name }
+  notify(parts, { kind: 'event', event: id, payload, coalesce, from, author, run, marks })
 }
 
 function passOn(

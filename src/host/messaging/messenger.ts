@@ -100,7 +100,7 @@ export class Messenger implements NodeMessages, LinkUser, Part {
     this.#ownRaw = new OwnDeliveries(listeners)
     const activity = new Activity(parts, () => this.#topicChannels.names())
     this.activity = activity
-    const requests = new Requests({ ...parts, activity, sender, warnings })
+    const requests = new Requests({ ...parts, activity, sender, warnings, writes: this.writes })
     requests.onRequest(REPORT_REQUEST, ({ text }) => activity.report(text))
     this.requests = requests
     const fetching = { ...parts, requests, others: () => sender.others() }
@@ -226,6 +226,7 @@ export class Messenger implements NodeMessages, LinkUser, Part {
 
   sessionEnded(end: SessionEnd): void {
     this.activity.sessionEnded(end)
+    this.writes.sessionEnded(end.name)
     this.requests.sessionEnded(end)
     this.sender.backlogs.sessionEnded(end)
     this.topics.sessionEnded(end)
@@ -275,5 +276,6 @@ export class Messenger implements NodeMessages, LinkUser, Part {
     this.requests.close(error)
     links.close(error)
     this.#large.close()
+    this.writes.close()
   }
 }

@@ -1,6 +1,7 @@
 // What follows a write sees it: the receiver of a later message, and the next holder of a lock or job.
 
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { Store } from '../../../src/core/state/store.ts'
 import { EarlierHolders } from '../../../src/host/coordination/leases/caller/earlier-holders.ts'
 import { Traces } from '../../../src/host/coordination/leases/protocol/traces.ts'
 import { EarlierWrites } from '../../../src/host/messaging/messages/earlier-writes.ts'
@@ -152,6 +153,51 @@ describe('the receiver of a message', () => {
     expect(heard).toEqual([])
     await cluster.run(10_500)
     expect(heard.sort()).toEqual(['first', 'second'])
+  })
+
+  test('gets the events of a restarted process at once, although the writes of the killed one are missing', async () => {
+    const { cluster, n1, n2 } = await started(3)
+    const heard: string[] = []
+    n2.on('user', ({ name }) => void heard.push(name))
+    cluster.block('tcp', ['n1'])
+    void prices(n1).set('tea', large(1), { acks: 1 })
+    void n1.broadcast('old', '')
+    await cluster.run(500)
+    cluster.kill('n1')
+    cluster.heal()
+    await cluster.complete(cluster.start('n1', { logger: false }).broadcast('new', ''))
+    await cluster.run(500)
+    expect(heard).toEqual(['new'])
+  })
+
+  test('gets a gap when writes arrive after the event that followed them', async () => {
+    const { cluster, n1, n2 } = await started(3)
+    const read: string[] = []
+    for (const kind of ['user', 'gap'] as const)
+      n2.on(kind, () => void read.push(`${kind} ${priceAt(n2)}`))
+    cluster.block('tcp', ['n2'])
+    await cluster.complete(prices(n1).set('tea', large(1)))
+    await cluster.complete(n1.broadcast('changed', ''))
+    await cluster.run(15_000)
+    expect(read).toEqual(['user 0'])
+    cluster.heal()
+    await cluster.run(30_000)
+    expect(read).toEqual(['user 0', 'gap 1'])
+  })
+
+  test('runs no handler while the writes of its caller are overdue, and serves other callers', async () => {
+    const { cluster, n1, n2, n3 } = await started(3)
+    n2.onRequest('price', () => `${priceAt(n2)}`)
+    const ask = (node: Node) =>
+      cluster.complete(node.request('n2', 'price', '', { timeoutMs: 30_000 }))
+    const applied = vi.spyOn(Store.prototype, 'admit').mockReturnValue({ kind: 'outdated' })
+    onTestFinished(() => applied.mockRestore())
+    await cluster.complete(prices(n1).set('tea', '1', { acks: 1 }))
+    for (const _ of upTo(2)) await expect(ask(n1)).rejects.toMatchObject({ reason: 'overloaded' })
+    expect((await ask(n3)).text).toBe('0')
+    applied.mockRestore()
+    await cluster.until(() => priceAt(n2) === 1)
+    expect((await ask(n1)).text).toBe('1')
   })
 })
 

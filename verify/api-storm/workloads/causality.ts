@@ -7,7 +7,7 @@ import { pick } from '../plan.ts'
 import { areWorkers, type Call, type MakeWorkload, NEVER, type Run, type World } from '../world.ts'
 import { maySplit } from './council.ts'
 
-/** A message waits this long for writes, and its warning is repeated each minute. */
+/** A message other than a request waits this long for writes, and its warning is repeated each minute. */
 const STALE_MS = 10_000
 const WARNING_MS = 60_000
 const WAIT_MS = 15_000
@@ -188,7 +188,7 @@ function checkRead(
   check: 'receiver sees the write' | 'next holder sees the write',
   { write, reader, atMs, isFresh }: Read,
 ): void {
-  const hasWaited = !world.isHealthy(write.atMs - STALE_MS, atMs)
+  const hasWaited = !write.what.endsWith('request') && !world.isHealthy(write.atMs - STALE_MS, atMs)
   if (
     mayBeLost(world, write, atMs) ||
     (hasWaited && hasWarned(world, reader, atMs - WARNING_MS, atMs))

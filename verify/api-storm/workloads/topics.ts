@@ -2,6 +2,7 @@
 // has a gap, and each gap has a cause.
 
 import type { Delivery, Message, Topic } from 'hearsay'
+import type { Line } from '../log.ts'
 import { isShort } from '../outages.ts'
 import { pick } from '../plan.ts'
 import {
@@ -209,7 +210,7 @@ function checkGaps(history: History, subscription: Subscription): void {
   }
 }
 
-/** Whether the subscriber has missed a message of the topic, or has lost contact with a publisher that may have sent one. */
+/** Whether the subscriber has missed a message of the topic, has got one without its writes, or has lost contact with a publisher. */
 function hasCause(
   { world, arrivals, published }: History,
   subscription: Subscription,
@@ -232,8 +233,11 @@ function hasCause(
   // A process that is cut off cannot know whether the other side publishes.
   const members = world.runs.filter(({ startMs, stopMs }) => startMs <= gapMs && stopMs > sinceMs)
   const silent = members.filter((one) => one !== run && !world.isHealthy(sinceMs, gapMs, one, run))
+  const followsLateWrites = (line: Line) =>
+    line.name === run.name && line.atMs <= gapMs && line.text.startsWith('earlier writes')
   return (
     hasMissed ||
+    world.log.warnings.some(followsLateWrites) ||
     2 * silent.length >= members.length ||
     [...new Set(publishes.map((call) => call.run))].some((publisher) => {
       if (areWorkers(publisher, run) || !world.isHealthy(sinceMs, gapMs, publisher, run))

@@ -4,23 +4,25 @@
 //
 // A link carries a mark as a message of its own, and only when it has advanced. Events may overtake each other, so each
 // carries its marks. Invariant: what one sender has sent on one route keeps its order, and waits for no other sender.
+//
+// After the limit, requests are refused. Other messages go on, since they would be lost (overdue-writes.ts).
 
-import { BoundedMap } from '../../../core/base/bounded-map.ts'
 import type { MarkScope, Millis, StateReads, WriteMark } from '../../../core/index.ts'
 import { decodeMarks, encodeMarks } from '../../../core/wire/index.ts'
 import type { Logger } from '../../api/node-api.ts'
 import type { Commands } from '../../base/async/commands.ts'
 import type { Clock } from '../../base/clock.ts'
+import { Emitter } from '../../base/emitter.ts'
 import { fieldsOf, numberOf, textOf } from '../../base/fields.ts'
 import { warnEachMinute } from '../../base/warning-limit.ts'
 import type { Parcel } from '../../network/links/parcel.ts'
 import type { Faults } from '../../reports/faults/faults.ts'
 import { encodeEnvelope, KIND } from './envelope.ts'
+import { feedOf, OverdueWrites } from './overdue-writes.ts'
 
 /** Messages wait this long for writes. */
 const WAIT_MS = 10_000
 const HELD_EVENTS_MAX = 100_000
-const OVERDUE_MAX = 1024
 const STALE =
   'earlier writes of a member have not arrived, so a listener, job or section here may read old values; check the load and the network of that member'
 
@@ -36,6 +38,9 @@ export interface EarlierWritesParts {
 export type Arrival = 'here' | 'late' | 'refused'
 
 interface HeldEvent {
+  readonly author: string
+  /** The events of a process do not wait for the writes of its predecessor, which may have ended with that. */
+  readonly run: number | undefined
   readonly marks: Uint8Array | undefined
   readonly from: string
   readonly pass: () => void
@@ -43,11 +48,14 @@ interface HeldEvent {
 
 export class EarlierWrites {
   readonly reads: StateReads
+  /** Writes have come after the messages that followed them. */
+  readonly arrivedLate = new Emitter<[]>()
   readonly #parts: EarlierWritesParts
   readonly #arrivalByMark = new Map<string, Promise<Arrival>>()
-  /** While such a mark is missing, the messages of its feed wait no more. Each would otherwise take the whole limit. */
-  readonly #overdueByFeed = new BoundedMap<string, WriteMark>(OVERDUE_MAX)
-  readonly #heldByAuthor = new Map<string, HeldEvent[]>()
+  readonly #overdue: OverdueWrites
+  /** The last marks that each link has brought, if they were missing then. */
+  readonly #missingBySender = new Map<string, readonly WriteMark[]>()
+  readonly #heldByRun = new Map<string, HeldEvent[]>()
   #heldEvents = 0
   /** A wait has rejected, as each further one would at once. */
   #isClosed = false
@@ -57,6 +65,7 @@ export class EarlierWrites {
   constructor(parts: EarlierWritesParts) {
     this.#parts = parts
     this.reads = parts.reads
+    this.#overdue = new OverdueWrites({ ...parts, onArrived: this.arrivedLate.emit })
   }
 
   // ---- the sender -------------------------------------------------------------------------
@@ -87,26 +96,38 @@ export class EarlierWrites {
 
   // ---- the receiver -----------------------------------------------------------------------
 
-  /** The wait of later messages for these marks of a member; undefined if its writes are here. Never rejects. */
-  after(name: string, bytes: Uint8Array, from = name): Promise<unknown> | undefined {
-    const lacking = decodeMarks(name, bytes).filter((mark) => this.#isAwaited(mark))
-    if (lacking.length === 0) return undefined
-    return Promise.all(lacking.map((mark) => this.#awaitOrReport(mark, from))).catch(() => {
-      this.#isClosed = true
-    })
+  /** The wait of the later messages on the link of a member; undefined if its writes are here. Never rejects. */
+  after(name: string, bytes: Uint8Array): Promise<unknown> | undefined {
+    const missing = this.#missingOf(name, bytes)
+    if (missing.length > 0) this.#missingBySender.set(name, missing)
+    return this.#await(missing, name)
   }
 
-  /** Passes an event on once its marks are here, and after the earlier events of its author. */
-  passEvent(author: string, event: HeldEvent): void {
-    const held = this.#heldByAuthor.get(author)
+  /** Whether the messages on the link of a member have stopped waiting for writes that may still come. */
+  isBehind(name: string): boolean {
+    const missing = this.#missingBySender.get(name)?.filter((mark) => !this.reads.holds(mark))
+    if (missing === undefined) return false
+    if (missing.length === 0) this.#missingBySender.delete(name)
+    return missing.some((mark) => this.#overdue.isLate(mark))
+  }
+
+  /** The next session may be that of another process, and brings its marks again. */
+  sessionEnded(name: string): void {
+    this.#missingBySender.delete(name)
+  }
+
+  /** Passes an event on once its marks are here, and after the earlier events of its author's run. */
+  passEvent(event: HeldEvent): void {
+    const { author, from, marks } = event
+    const held = this.#heldByRun.size > 0 ? this.#heldByRun.get(runOf(event)) : undefined
     const isFull = this.#heldEvents >= HELD_EVENTS_MAX
     if (held === undefined) {
-      const wait = event.marks && this.after(author, event.marks, event.from)
+      const wait = marks && this.#await(this.#missingOf(author, marks), from)
       if (wait === undefined) return event.pass()
-      this.#heldByAuthor.set(author, [event])
-      void wait.then(() => this.#passHeld(author))
+      this.#heldByRun.set(runOf(event), [event])
+      void wait.then(() => this.#passHeld(runOf(event)))
     } else if (isFull) {
-      this.reportStale(author)
+      for (const mark of marks ? this.#missingOf(author, marks) : []) this.#giveUp(mark, false)
       this.#heldEvents -= held.length
       for (const { pass } of [...held.splice(0), event]) pass()
       return
@@ -114,11 +135,11 @@ export class EarlierWrites {
     this.#heldEvents++
   }
 
-  #passHeld(author: string): void {
-    const held = this.#heldByAuthor.get(author) ?? []
-    this.#heldByAuthor.delete(author)
+  #passHeld(run: string): void {
+    const held = this.#heldByRun.get(run) ?? []
+    this.#heldByRun.delete(run)
     this.#heldEvents -= held.length
-    if (!this.#isClosed) for (const event of held) this.passEvent(author, event)
+    if (!this.#isClosed) for (const event of held) this.passEvent(event)
   }
 
   /** Waits for the writes of a mark, which `from` is likely to have. Rejects only if the node closes. */
@@ -150,20 +171,38 @@ export class EarlierWrites {
     warnEachMinute(this.#parts, { member }, STALE, member)
   }
 
-  #isAwaited(mark: WriteMark): boolean {
-    if (this.reads.holds(mark)) return false
-    const overdue = this.#overdueByFeed.get(feedOf(mark))
-    if (overdue === undefined || this.reads.holds(overdue)) return true
-    this.reportStale(mark.name)
-    return false
+  close(): void {
+    this.#overdue.close()
   }
 
-  async #awaitOrReport(mark: WriteMark, from: string): Promise<void> {
-    if ((await this.arrival(mark, from, WAIT_MS)) !== 'here')
-      this.#overdueByFeed.set(feedOf(mark), mark)
-    if (!this.reads.holds(mark)) this.reportStale(mark.name)
+  #missingOf(name: string, bytes: Uint8Array): readonly WriteMark[] {
+    return decodeMarks(name, bytes).filter((mark) => !this.reads.holds(mark))
+  }
+
+  #await(missing: readonly WriteMark[], from: string): Promise<unknown> | undefined {
+    const waits: Promise<void>[] = []
+    for (const mark of missing) {
+      if (this.#overdue.extend(mark)) this.reportStale(mark.name)
+      else waits.push(this.#awaitOrGiveUp(mark, from))
+    }
+    if (waits.length === 0) return undefined
+    return Promise.all(waits).catch(() => {
+      this.#isClosed = true
+    })
+  }
+
+  async #awaitOrGiveUp(mark: WriteMark, from: string): Promise<void> {
+    const arrival = await this.arrival(mark, from, WAIT_MS)
+    if (!this.reads.holds(mark)) this.#giveUp(mark, arrival === 'refused')
+  }
+
+  #giveUp(mark: WriteMark, isRefused: boolean): void {
+    this.#overdue.add(mark, isRefused)
+    this.reportStale(mark.name)
   }
 }
+
+const runOf = ({ author, run }: HeldEvent) => `${run} ${author}`
 
 /** Reads a mark in the JSON of another member. Throws if it is wrong. */
 export function readMark(value: unknown): WriteMark {
@@ -177,6 +216,3 @@ export function readMark(value: unknown): WriteMark {
     version: count(version),
   }
 }
-
-export const feedOf = ({ name, channel, generation }: WriteMark) =>
-  `${channel} ${generation} ${name}`

@@ -32,6 +32,7 @@ import type { SessionEnd } from '../../network/links/session.ts'
 import { cutCopy, cutText } from '../../network/links/slab.ts'
 import type { Verdict } from '../../network/links/verdict.ts'
 import { readTarget, wireName } from '../messages/checks.ts'
+import type { EarlierWrites } from '../messages/earlier-writes.ts'
 import {
   decodeEnvelope,
   type Envelope,
@@ -57,6 +58,12 @@ import { isUrgent } from './urgent.ts'
 export { ANSWER_WITHIN_MS } from './asker.ts'
 /** While a member owes an answer, a ping checks its session after this much silence. */
 export const PING_AWAITED_MS = 1000
+const BEHIND = {
+  message:
+    'the handler did not run, since earlier writes of the caller have not arrived there; try again later, and check the load of both members',
+  refusedAfterMs: 0,
+}
+
 type Priority = Pick<Content, 'isControl'>
 type AnyType = RequestType<unknown, unknown>
 export type RequestOptions = MessageOptions & AnyType
@@ -68,6 +75,7 @@ export interface Question extends Content {
 
 export interface RequestsParts extends AskerParts, HandlersParts, OffersParts {
   readonly gate: JoinGate
+  readonly writes: Pick<EarlierWrites, 'isBehind'>
   readonly members: () => readonly MemberView[]
   readonly memberView: (name: string) => MemberView | undefined
   /** Receives the error of a handler. */
@@ -300,7 +308,9 @@ export class Requests {
     if (route === undefined && !this.#handlers.has(name)) return false
     const asked = this.#handlers.receive(envelope, message)
     if (asked === undefined) return 'expired'
-    if (route === undefined) this.#handlers.begin(asked)
+    if (!isInternal(name) && this.#parts.writes.isBehind(message.from))
+      this.#handlers.fail(asked, BEHIND)
+    else if (route === undefined) this.#handlers.begin(asked)
     else this.keyed.receive(asked, route)
     return true
   }

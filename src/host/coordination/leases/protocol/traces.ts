@@ -14,7 +14,8 @@ import type { Millis, WriteMark } from '../../../../core/index.ts'
 import type { Clock } from '../../../base/clock.ts'
 import { fieldsOf, listOf, numberOf, textOf } from '../../../base/fields.ts'
 import { hashOf } from '../../../base/rendezvous.ts'
-import { feedOf, readMark } from '../../../messaging/messages/earlier-writes.ts'
+import { readMark } from '../../../messaging/messages/earlier-writes.ts'
+import { feedOf } from '../../../messaging/messages/overdue-writes.ts'
 import { readCount } from '../../council/messages.ts'
 
 const BUCKETS = 64
