@@ -1,9 +1,10 @@
 // Counts of rate limits outlast crashes, restarts, blocks, and deployments of processes that have no limiter yet.
 
-import { describe, expect, test } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { countKeyOf } from '../../../src/adapters/limits/shared-counts.ts'
 import { expressStore } from '../../../src/adapters/limits.ts'
 import { Rendezvous } from '../../../src/host/base/rendezvous.ts'
+import { QueueSize } from '../../../src/host/network/links/limits.ts'
 import type { SimCluster } from '../../../src/testing/index.ts'
 import { loggerTo, messagesOf, settled } from './rig.ts'
 
@@ -169,18 +170,21 @@ test('a hit whose answer finds no room in the queue of its owner counts once', a
   await cluster.run(3000)
   const stores = cluster.names.map((name) => storeOn(cluster, name))
   const hits: Promise<{ totalHits: number }>[] = []
+  const refusals = vi.spyOn(QueueSize.prototype, 'add')
+  onTestFinished(() => refusals.mockRestore())
   // Each round has its own requests, and each member has its queue full of those when it must answer.
-  for (let round = 0; round < 10; round++) {
+  for (let round = 0; round < 300; round++) {
     for (const store of stores) hits.push(...KEYS.slice(0, 8).map((key) => store.increment(key)))
-    await cluster.run(1)
+    await cluster.run(0.03)
   }
   const counts = (await cluster.complete(Promise.all(hits))).map(({ totalHits }) => totalHits)
   expect(counts.filter((count) => count <= 5)).toHaveLength(8 * 5)
+  expect(refusals.mock.results.some(({ value }) => value !== undefined)).toBe(true)
   await cluster.run(3000)
   const reads = KEYS.slice(0, 8).map(
     async (key) => (await storeOn(cluster, 'n1').get(key)).totalHits,
   )
-  expect(await cluster.complete(Promise.all(reads))).toEqual(Array(8).fill(20))
+  expect(await cluster.complete(Promise.all(reads))).toEqual(Array(8).fill(600))
 })
 
 test('a detour that fails logs no error', async () => {

@@ -40,6 +40,12 @@ export interface NodeLimits extends MessageLimits {
   readonly faults?: Faults | undefined
 }
 
+/** Tests lower the limits to overload the application's messages. Locks, jobs and rate limits keep room, as in production. */
+export function urgentLimits(limits: MessageLimits): MessageLimits {
+  const waitingMessages = Math.max(limits.waitingMessages, 256)
+  return { ...limits, waitingMessages, waitingBytes: Math.max(limits.waitingBytes, 1_048_576) }
+}
+
 /** Begins the count of one table. */
 export const tableBudget = ({ budget }: NodeLimits): Budget => budget?.part() ?? new Budget()
 

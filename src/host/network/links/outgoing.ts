@@ -11,7 +11,7 @@ import type { Millis } from '../../../core/index.ts'
 import { type Greeting, REFUSALS_MAX } from '../../../core/wire/index.ts'
 import { IGNORED, type Settle } from '../../base/async/waiting.ts'
 import { type NotTakenReason, notTaken, tooLarge } from './errors.ts'
-import { type MessageLimits, QueueSize } from './limits.ts'
+import { type MessageLimits, QueueSize, urgentLimits } from './limits.ts'
 import { EMPTY_PARCEL, LARGE_BYTES, type Parcel, sizeOf } from './parcel.ts'
 import { refusedNumber, refusedReason } from './verdict.ts'
 
@@ -93,7 +93,7 @@ export class Outgoing {
   constructor(to: string, limits: MessageLimits) {
     this.#to = to
     this.waiting = new QueueSize(limits, to)
-    this.urgent = new QueueSize(limits, to)
+    this.urgent = new QueueSize(urgentLimits(limits), to)
   }
 
   /** Messages that are not confirmed. */

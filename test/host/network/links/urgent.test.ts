@@ -114,3 +114,22 @@ test('messages whose receipts a section awaits arrive before the next holder beg
   await drain()
   expect(await cluster.complete(next)).toBe(SMALL.length)
 })
+
+test('votes find room although a test has lowered the limit of messages', async () => {
+  const errors: string[] = []
+  const logger = {
+    trace() {},
+    debug() {},
+    info() {},
+    warn() {},
+    error: (_: object, text: string) => void errors.push(text),
+  }
+  const options = { logger, limits: { waitingMessages: 2 } }
+  await using cluster = await simCluster({ nodes: 3, delayMs: 20, options })
+  await cluster.run(5000)
+  const locks = cluster.nodes.flatMap((node) =>
+    [1, 2, 3, 4, 5, 6].map((at) => node.lock(`${node.name} ${at}`, () => {})),
+  )
+  await cluster.complete(Promise.all(locks), { withinMs: 500 })
+  expect(errors).toEqual([])
+})
