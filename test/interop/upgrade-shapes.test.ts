@@ -170,7 +170,7 @@ test.concurrent.for(SHAPES)(
     })
     // The next writer of a store reads the last counts just after the old one has left.
     const haveArrived = async () =>
-      (await service.oldest.ask<number>('count', refused.at(-1))) > LIMIT
+      (await service.oldest.ask<number>('count', refused.at(-1))) >= LIMIT
     await until('the last counts of the old members have arrived', haveArrived, WAIT_MS)
     await expectUpgraded()
     await service.restartAll(TODAY)
