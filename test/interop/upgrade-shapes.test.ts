@@ -133,6 +133,8 @@ const SHAPES = (['PostgreSQL', 'a dataDir', 'default folders'] as const).flatMap
 
 test.concurrent.for(SHAPES)(
   'the upgrade loses nothing, and the rollback no value or finished job: $replicas with $storage, $way',
+  // Three replicas start 15 processes, beside those of four other tests.
+  { timeout: 1_200_000 },
   async (shape, { expect }) => {
     await using service = new Service(shape)
     const refused = ['refused before']
