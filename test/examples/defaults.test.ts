@@ -25,7 +25,7 @@ const MISTAKES: readonly (readonly [string, string])[] = [
   ['[...document.lines, line]', '[line, line]'],
   ["await node.broadcast('price-changed', item)", ''],
   ['points: 5', 'points: 4'],
-  ['node.lock(id, () => true)', 'node.lock(id, () => sleep(5000))'],
+  ['node.lock(id, () => true)', 'node.lock(id, () => sleep(15_000))'],
   ['.then(({ ran }) => ran)', '.then(({ ran }) => ran || Promise.reject(new Error()))'],
 ]
 

@@ -1,6 +1,7 @@
 // The clients of billing.mjs. They keep each request with its answer, for the judge.
 
 import { once } from 'node:events'
+import { readFileSync } from 'node:fs'
 import { get, type IncomingMessage } from 'node:http'
 import { text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -24,6 +25,8 @@ export interface Exchange {
   /** It is 0 without an answer. */
   status: number
   body: string
+  /** For how long the pod was ready to run meanwhile, and got no processor. */
+  starvedMs: number
 }
 
 export class Clients {
@@ -46,7 +49,15 @@ export class Clients {
   /** Asks any pod that serves, unless one is named. Resolves with undefined if there is none. */
   async ask(path: string, pod = this.#any(this.#service.serving)): Promise<Exchange | undefined> {
     if (pod === undefined) return undefined
-    const exchange = { path, pod, sentMs: now(), endMs: Number.NaN, status: 0, body: '' }
+    const exchange = {
+      path,
+      pod,
+      sentMs: now(),
+      endMs: Number.NaN,
+      status: 0,
+      body: '',
+      starvedMs: 0,
+    }
     this.exchanges.push(exchange)
     const answer = send(exchange)
     this.#open.set(answer, pod)
@@ -121,6 +132,7 @@ export class Clients {
 
 async function send(exchange: Exchange): Promise<void> {
   const { path, pod } = exchange
+  const beforeMs = starvedMsOf(pod)
   try {
     const signal = AbortSignal.timeout(HANG_MS)
     const request = get({ socketPath: pod.socket, path, agent: false, signal })
@@ -131,4 +143,14 @@ async function send(exchange: Exchange): Promise<void> {
     exchange.body = `${error}`
   }
   exchange.endMs = now()
+  exchange.starvedMs = Math.round(starvedMsOf(pod) - beforeMs) || 0
+}
+
+/** The time that the main thread has spent in the kernel's run queue; NaN once the process has ended. */
+function starvedMsOf({ process }: Pod): number {
+  try {
+    return Number(readFileSync(`/proc/${process.pid}/schedstat`, 'utf8').split(' ')[1]) / 1e6
+  } catch {
+    return Number.NaN
+  }
 }

@@ -160,9 +160,9 @@ export class Judge {
   }
 }
 
-/** Leaves out the times at which this machine stood still. */
-export const waitMsOf = ({ sentMs, endMs }: Exchange) =>
-  Math.round(1000 * stalls.secondsBetween(sentMs, endMs))
+/** Leaves out the time in which this machine stood still, or had no processor for the pod. */
+export const waitMsOf = ({ sentMs, endMs, starvedMs }: Exchange) =>
+  Math.round(endMs - sentMs - Math.max(starvedMs, stalls.msWithin(sentMs, endMs)))
 
 export const stalledMsSince = (fromMs: number) => Math.round(stalls.msWithin(fromMs, now()))
 

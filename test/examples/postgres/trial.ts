@@ -58,11 +58,13 @@ export class Trial {
   }
 
   #record(name: string, scene: Scene, findings: Findings | undefined): void {
+    const locks = this.#judge.locks(scene)
     const figures = {
       name,
       from: new Date(scene.fromMs),
       seconds: Math.round((now() - scene.fromMs) / 1000),
-      longestLockMs: Math.max(...this.#judge.locks(scene).map(waitMsOf)),
+      longestLockMs: Math.max(...locks.map(waitMsOf)),
+      longestLockWithStallsMs: Math.round(Math.max(...locks.map((one) => one.endMs - one.sentMs))),
       failedRequests: this.#judge.failures(scene.fromMs).length,
       machineStalledMs: stalledMsSince(scene.fromMs),
       findings,
