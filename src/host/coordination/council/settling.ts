@@ -23,15 +23,15 @@ export async function awaitSettled(parts: SettlingParts): Promise<void> {
   wait.stop()
 }
 
-/** A node that knows no term learns one from any member. */
+/** A node that knows no term learns one from any member. An old process under load may answer late, so it is asked again. */
 async function askFirstSeat({ acceptor, envoy, host }: SettlingParts, isOn: () => boolean) {
   const { clock, paths, roster, selfName } = host
   const firstSeat = () => acceptor.term?.seats.find(({ name }) => roster.lives(name))?.name
   while (isOn()) {
     const name = firstSeat() ?? [...roster.names].find((one) => one !== selfName)
-    if (name === undefined || name === selfName || paths.isLate(name)) return
+    if (name === undefined || name === selfName || paths.isDoubted(name)) return
     const answer = await envoy.ask(name, { op: 'poll' })
-    if (answer?.isSettling) await pause(clock, AGAIN_MS)
-    else if (answer === undefined || name === (firstSeat() ?? name)) return
+    if (answer === undefined || answer.isSettling) await pause(clock, AGAIN_MS)
+    else if (name === (firstSeat() ?? name)) return
   }
 }

@@ -66,8 +66,10 @@ export class SharedStore {
     this.isWith(name) &&
     process === (this.#checkByName.get(name)?.process ?? this.#parts.host.processId)
 
+  /** Also true before the first repeat of a check, since a busy member or database often answers late once. */
   get isChecking(): boolean {
-    return this.#running > 0
+    const isRetried = ({ dueMs, failures }: Check) => failures === 1 && Number.isFinite(dueMs)
+    return this.#running > 0 || this.#checkByName.values().some(isRetried)
   }
 
   /** Begins the checks that are due among these members. */

@@ -245,3 +245,16 @@ test('a replica that blocks while it starts still has its seat when it is ready'
   cluster.crash('n1')
   expect(await lockMs(cluster, 'new')).toBeLessThan(5000)
 })
+
+test('a replica has its seat when it is ready, also if the old one blocks for a second meanwhile', async () => {
+  for (const afterMs of [2, 5, 8, 12]) {
+    await using rig = await besideStore(1)
+    const { cluster } = rig
+    await lockMs(cluster, 'n1')
+    await cluster.run(100_000)
+    cluster.after(afterMs, () => cluster.freeze('n1', 1200))
+    await cluster.add('new')
+    cluster.crash('n1')
+    expect(await lockMs(cluster, 'new')).toBeLessThan(5000)
+  }
+})
