@@ -153,12 +153,11 @@ export class Reviewer {
     return !this.#isSeat || this.#hasResigned || !roster.hasOthers || clock.now() >= this.#resignMs
   }
 
-  /** Whether this is the first seat, and it has yet to follow a change of the members. A failed try ends that. */
+  /** Whether this is the first seat, and it has yet to follow a change of the members. */
   get isSettling(): boolean {
-    const { envoy, sharedStore } = this.#parts
+    const { sharedStore } = this.#parts
     if (!this.#isSeat || this.#rank > 0 || this.state !== 'running') return false
-    if (sharedStore.isChecking || this.#isReviewing) return true
-    return envoy.failures === 0 && (this.#isStale || this.#wantsOtherSeats())
+    return sharedStore.isChecking || this.#isReviewing || this.#isStale || this.#wantsOtherSeats()
   }
 
   close(): void {

@@ -15,6 +15,8 @@ import type { Witness } from './witness.ts'
 
 /** The pause after a check that has failed doubles from the first of these times. */
 const PAUSE_MS = { first: 250, silent: 250, failed: 15_000, other: 600_000 }
+/** The pauses before so many repeats fit into the wait of a start (settling.ts). */
+const QUICK_REPEATS = 3
 
 /** `other`: the member has read another row. `none`: it has no store. */
 type Finding = 'shared' | 'none' | 'silent' | 'failed' | 'other'
@@ -66,9 +68,10 @@ export class SharedStore {
     this.isWith(name) &&
     process === (this.#checkByName.get(name)?.process ?? this.#parts.host.processId)
 
-  /** Also true before the first repeat of a check, since a busy member or database often answers late once. */
+  /** Also true before the quick repeats of a check, since a busy member or database often answers late. */
   get isChecking(): boolean {
-    const isRetried = ({ dueMs, failures }: Check) => failures === 1 && Number.isFinite(dueMs)
+    const isRetried = ({ dueMs, failures }: Check) =>
+      failures <= QUICK_REPEATS && Number.isFinite(dueMs)
     return this.#running > 0 || this.#checkByName.values().some(isRetried)
   }
 

@@ -258,3 +258,17 @@ test('a replica has its seat when it is ready, also if the old one blocks for a 
     expect(await lockMs(cluster, 'new')).toBeLessThan(5000)
   }
 })
+
+test('so does one that itself blocks twice while the old one asks it', async () => {
+  for (let afterMs = 3; afterMs <= 9; afterMs += 1.5) {
+    await using rig = await besideStore(1)
+    const { cluster } = rig
+    await lockMs(cluster, 'n1')
+    await cluster.run(20_000)
+    for (const atMs of [afterMs, afterMs + 1203])
+      cluster.after(atMs, () => cluster.freeze('new', 1200))
+    await cluster.add('new')
+    cluster.crash('n1')
+    expect(await lockMs(cluster, 'new')).toBeLessThan(5000)
+  }
+})
