@@ -84,7 +84,9 @@ class Service implements AsyncDisposable {
     const host = loopback(244, this.#id)
     const name = `shop-${storage === 'a dataDir' ? place : this.#started.length}`
     const state = storage === 'a dataDir' ? { dataDir: `${this.#folder}/${place}` } : undefined
-    const member = { name, label: this.#label, keyring: [KEY], bind: host, join: host, state }
+    const cluster = { label: this.#label, keyring: [KEY], bind: host, join: host }
+    // On a loaded machine, no process may leave with unfinished work.
+    const member = { ...cluster, name, state, leaveTimeoutMs: 15_000 }
     const { PGHOST, PGUSER } = server.env
     const database =
       storage === 'PostgreSQL' ? { host: PGHOST, user: PGUSER, database: this.#label } : undefined
