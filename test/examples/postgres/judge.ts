@@ -57,7 +57,7 @@ export class Judge {
       'stale prices': stalePrices,
       'fresh quotas': byClient.flatMap(([path, ofClient]) => this.#excess(path, ofClient)),
       'false refusals': [
-        ...byClient.flatMap(([, ofClient]) => ofClient.filter((hit) => isEarly(hit, ofClient))),
+        ...byClient.flatMap(([, ofClient]) => ofClient.find((hit) => isEarly(hit, ofClient)) ?? []),
         ...hits.filter((hit) => hit.status === 503 && counts(hit, scene)),
       ].map(describe),
       'slow locks': this.locks(scene)
