@@ -26,7 +26,7 @@ const rows: readonly Mutant[] = [
     patches: [
       {
         file: 'host/coordination/counts/courier.ts',
-        find: 'if (old < answers.oldest) answers.byNumber.delete(old)',
+        find: 'if (old < kept) answers.byNumber.delete(old)',
         replace: 'answers.byNumber.delete(old)',
       },
     ],

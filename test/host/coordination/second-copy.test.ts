@@ -143,6 +143,21 @@ test('hits that a slow owner answers too late count once', async () => {
   expect(await hitAll(cluster, 'n1')).toEqual([2])
 })
 
+test.each([8000, 120_000])(
+  'hits whose answers a partition of %i ms has swallowed count once',
+  async (healMs) => {
+    for (const afterMs of [0.5, 0.75, 1]) {
+      await using cluster = await withLimiters(3)
+      await hitAll(cluster, 'n1')
+      await cluster.run(2000)
+      cluster.after(afterMs, () => cluster.partition(['n3'], { healMs }))
+      await hitAll(cluster, 'n1')
+      await cluster.run(healMs + 40_000)
+      expect(await hitAll(cluster, 'n2')).toEqual([3])
+    }
+  },
+)
+
 test('a copy that a block has made outlast its window adds nothing to the next one', async () => {
   await using cluster = await withLimiters(2)
   const key = KEYS.find((one) => ownersOf(cluster, one)[0] === 'n1') ?? ''

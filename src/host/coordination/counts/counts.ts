@@ -286,7 +286,8 @@ export class Counts {
     if (this.#ended !== undefined || (!this.#isOpen && known === undefined)) return
     if (roster.isSelf(name)) return this.#updateRole()
     this.#keepers.memberChanged(member, hasRestarted)
-    if (!isLiving(member) || roster.view(name) === undefined) return this.#courier.memberGone(name)
+    if (!isLiving(member) || roster.view(name) === undefined)
+      return this.#courier.memberGone(name, member.status === 'dead' && !member.hasCrashed)
     if (this.#limiter === 'used') this.#blocks.watch()
     if (known?.isPassedOver) return this.#arrivals.meetOnce(name, false)
     if (!this.#arrivals.hasJoined || !mayKeep(member)) return

@@ -6,12 +6,16 @@
 //
 // Invariant: a request that arrives on both ways runs once. And a member that is passed over learns that from each
 // message to it, so that it collects the hits that others have counted in its place.
+//
+// A partition may swallow the answer to hits, which the next owner then counts too. So such a *lost* answer is fetched
+// when its member speaks again.
 
+import { BoundedMap } from '../../../core/base/bounded-map.ts'
 import { silenceMs } from '../../../core/base/waits.ts'
 import type { Millis } from '../../../core/index.ts'
 import { pause } from '../../base/async/waiting.ts'
 import { Deadline } from '../../base/deadline.ts'
-import { fieldsOf, numberOf, textOf } from '../../base/fields.ts'
+import { fieldsOf, listOf, numberOf, textOf } from '../../base/fields.ts'
 import { isUnsupported, reasonOf } from '../../network/links/errors.ts'
 import type { CoordinationHost } from '../base/host.ts'
 import { ASK_MS } from '../base/times.ts'
@@ -30,8 +34,11 @@ const RETRY_MS = 50
 const ATTEMPTS_MAX = 100
 /** An alarm that rings this much too late shows a block of this process, for which no other member is to blame. */
 const BLOCK_MS = 50
+/** The members that have gone and may return, and the lost answers of each. */
+const GONE_MAX = 16
+const LOST_MAX = 64
 
-type Op = 'changes' | 'rows' | 'meet' | 'grant' | 'recall'
+type Op = 'changes' | 'rows' | 'meet' | 'grant' | 'recall' | 'lost'
 export type Body = Readonly<Record<string, unknown>>
 type Answer = string | Promise<string>
 type Handler = (from: string, body: Body) => object | Promise<object>
@@ -41,6 +48,7 @@ type OnAnswer = (body: Body, isLate: boolean) => void
 
 interface Letter {
   readonly to: string
+  readonly op: Op
   readonly number: number
   readonly text: string
   readonly timeoutMs: Millis
@@ -55,6 +63,9 @@ interface Letter {
 interface Peer {
   /** The oldest comes first. */
   readonly open: Set<Letter>
+  /** The changes that it may have applied without an answer, and whether it is being asked about them. */
+  lost: readonly Letter[]
+  isAsked?: boolean
   /** The member owes an answer since this time. */
   sinceMs: Millis
   /** The member through which it was last reached. */
@@ -78,6 +89,7 @@ export class Courier {
   readonly #parts: CourierParts
   readonly #handlerByOp = new Map<unknown, Handler>()
   readonly #peerByName = new Map<string, Peer>()
+  readonly #goneByName = new BoundedMap<string, Peer>(GONE_MAX)
   readonly #alarm: Deadline
   #numbers = 0
   #isClosed = false
@@ -92,6 +104,12 @@ export class Courier {
       const asking = request(textOf(to), REQUEST, String(text), { timeoutMs: ASK_MS })
       // A rejection would be logged as an error of the application.
       return (await asking.catch(() => undefined))?.text ?? NO_ANSWER
+    })
+    this.handle('lost', async (from, { numbers }) => {
+      const answerTo = (number: unknown) =>
+        this.#peerOf(from).answers?.byNumber.get(numberOf(number))
+      const texts = await Promise.all(listOf(numbers, LOST_MAX).map(answerTo))
+      return { counts: texts.map((text) => text && JSON.parse(text).body.counts) }
     })
   }
 
@@ -112,10 +130,15 @@ export class Courier {
     const { host, isSilent } = this.#parts
     const [peer, number] = [this.#peerOf(to), ++this.#numbers]
     const oldest = peer.open.values().next().value?.number ?? number
-    const text = this.#wrap({ op, number, oldest, body }, this.#parts.keepers.passedOver.has(to))
+    const lost = peer.lost[0]?.number
+    const text = this.#wrap(
+      { op, number, oldest, lost, body },
+      this.#parts.keepers.passedOver.has(to),
+    )
     const timeoutMs = silenceMs(host.paths, op === 'changes' ? LATE_WITHIN_MS : ASK_MS)
     const letter: Letter = {
       to,
+      op,
       number,
       text,
       timeoutMs,
@@ -138,8 +161,10 @@ export class Courier {
   }
 
   /** Ends the requests to a member that has failed or left. */
-  memberGone(name: string): void {
+  memberGone(name: string, mayReturn: boolean): void {
     this.#giveUp(name)
+    const peer = this.#peerByName.get(name)
+    if (peer !== undefined && mayReturn) this.#goneByName.setNewest(name, peer)
     this.#peerByName.delete(name)
   }
 
@@ -150,7 +175,13 @@ export class Courier {
   }
 
   #peerOf(name: string): Peer {
-    return this.#peerByName.getOrInsertComputed(name, newPeer)
+    return this.#peerByName.getOrInsertComputed(name, this.#newPeer)
+  }
+
+  readonly #newPeer = (name: string): Peer => {
+    const { answers, lost = [] } = this.#goneByName.get(name) ?? {}
+    this.#goneByName.delete(name)
+    return { open: new Set(), sinceMs: 0, lost, ...(answers && { answers }) }
   }
 
   #wrap(content: object, wasPassedOver: boolean): string {
@@ -164,7 +195,26 @@ export class Courier {
     const wasPassedOver = this.#parts.keepers.passedOver.has(status[0])
     this.#parts.keepers.noteStatus(status)
     if (message.wasPassedOver === true) this.#parts.onPassedOver(status[0])
+    const peer = this.#peerByName.get(status[0]) ?? this.#goneByName.get(status[0])
+    if (peer !== undefined && peer.lost.length > 0) void this.#fetchLost(status[0])
     return { from: status[0], process: status[1], wasPassedOver }
+  }
+
+  async #fetchLost(from: string): Promise<void> {
+    const peer = this.#peerOf(from)
+    const letters = peer.lost
+    if (peer.isAsked) return
+    peer.isAsked = true
+    await this.ask(from, 'lost', { numbers: letters.map(({ number }) => number) }, (answer) => {
+      const all = listOf(answer.counts, letters.length)
+      peer.lost = peer.lost.filter((letter) => !letters.includes(letter))
+      for (const [at, letter] of letters.entries()) {
+        if (letter.state === 'answered' || !all[at]) continue
+        letter.state = 'answered'
+        letter.onAnswer({ counts: all[at] }, true)
+      }
+    })
+    peer.isAsked = false
   }
 
   // ---- answering --------------------------------------------------------------------------
@@ -176,8 +226,8 @@ export class Courier {
       peer.answers = { process, oldest: 0, byNumber: new Map() }
     const { answers } = peer
     answers.oldest = Math.max(answers.oldest, numberOf(message.oldest))
-    for (const old of answers.byNumber.keys())
-      if (old < answers.oldest) answers.byNumber.delete(old)
+    const kept = Math.min(answers.oldest, numberOf(message.lost ?? answers.oldest))
+    for (const old of answers.byNumber.keys()) if (old < kept) answers.byNumber.delete(old)
     const handler = this.#handlerByOp.get(message.op)
     // The sender has given this request up.
     if (number < answers.oldest || handler === undefined) return this.#wrap({}, wasPassedOver)
@@ -280,9 +330,11 @@ export class Courier {
   }
 
   #giveUp(name: string): void {
-    const open = this.#peerByName.get(name)?.open
-    const letters = [...(open ?? [])]
-    open?.clear()
+    const peer = this.#peerByName.get(name)
+    if (peer === undefined) return
+    const letters = [...peer.open]
+    peer.open.clear()
+    peer.lost = [...peer.lost, ...letters.filter(({ op }) => op === 'changes')].slice(0, LOST_MAX)
     for (const letter of letters) letter.state = 'given-up'
     for (const letter of letters) letter.onSilence()
   }
@@ -293,5 +345,3 @@ function hasThrown(error: unknown): boolean {
   if (reasonOf(error) !== 'failed') return false
   return (error as { cause?: { code?: unknown } }).cause?.code !== 'HEARSAY_QUEUE_FULL'
 }
-
-const newPeer = (): Peer => ({ open: new Set(), sinceMs: 0 })

@@ -143,21 +143,22 @@ export class Router {
         else succeed(call, answers.note(call.change, count, now))
       }
     }
+    const sentMs = host.clock.now()
     const read = (answer: Body, isLate: boolean) => {
       const outcomes = listOf(answer.counts, calls.length).map(readOutcome)
       onAnswer(owner, answer)
       if (answer.copies !== undefined && keepers.self.role !== 'none')
         for (const row of listOf(answer.copies, calls.length)) kept.receive(row, owner)
-      if (isLate) this.#undo(calls, outcomes)
+      if (isLate) this.#undo(calls, outcomes, host.clock.now() - sentMs)
       else end(outcomes)
     }
     courier.send(owner, 'changes', body, read, () => end([]))
   }
 
   /** An owner that has answered too late has applied changes that the next one applies too. That may hold for an undo as well. */
-  #undo(calls: readonly Call[], outcomes: readonly Outcome[]): void {
+  #undo(calls: readonly Call[], outcomes: readonly Outcome[], ageMs: Millis): void {
     for (const [at, { change }] of calls.entries()) {
-      if (!canUndo(change, outcomes[at])) continue
+      if (!canUndo(change, outcomes[at], ageMs)) continue
       const undo = { ...change, hits: -change.hits, over: undefined, isCovered: true }
       this.send({ change: undo, caller: undefined, onEnd: undefined, sinceMs: undefined })
     }
@@ -200,9 +201,13 @@ export class Router {
 }
 
 /** The window must outlast the undo. A count that has stopped at zero does not show how much a refund has taken. */
-function canUndo({ how, hits, isCovered, isSigned }: Change, count: Outcome): boolean {
+function canUndo(
+  { how, hits, isCovered, isSigned }: Change,
+  count: Outcome,
+  ageMs: Millis,
+): boolean {
   if (count === undefined || how !== 'add' || hits === 0) return false
-  if (count.leftMs !== -1 && count.leftMs <= 2 * LATE_WITHIN_MS) return false
+  if (count.leftMs !== -1 && count.leftMs <= ageMs + LATE_WITHIN_MS) return false
   return isSigned === true || count.hits > 0 || isCovered === true
 }
 
