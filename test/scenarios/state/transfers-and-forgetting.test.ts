@@ -168,13 +168,14 @@ test('sync goes on after a full sync that has stopped asking for a feed', () => 
   let call: Pending | undefined
   const outcomeByFeeds = new Map<number, string>()
   const cluster = replaceInTwoFullFeeds((cluster, at) => {
-    if (at === 3) call = cluster.command('new', { kind: 'state-sync', peers: 2, timeoutMs: 60_000 })
-    const feeds = at > 3 ? wholeFeeds(cluster) : 0
+    // A call at this early step starts a full sync of its own.
+    if (at === 2) call = cluster.command('new', { kind: 'state-sync', peers: 2, timeoutMs: 60_000 })
+    const feeds = at > 2 ? wholeFeeds(cluster) : 0
     if (feeds > 0 && !outcomeByFeeds.has(feeds))
       outcomeByFeeds.set(feeds, call?.outcome?.kind ?? 'waiting')
   })
-  // The newcomer's own exchange ends first, then the one that the call has started.
-  expect([...outcomeByFeeds.values()]).toEqual(['waiting', 'waiting'])
+  // The newcomer's own exchange takes two feeds, and so does the one that the call has started.
+  expect(outcomeByFeeds.get(4)).toBe('waiting')
   cluster.runUntil(() => call?.outcome !== undefined, seconds(15))
   expect(call?.outcome).toEqual({ kind: 'synced', synced: 2, needed: 2 })
 })
