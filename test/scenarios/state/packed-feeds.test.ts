@@ -18,7 +18,7 @@ function remove(cluster: Cluster, ...names: readonly string[]): void {
   for (const id of cluster.living()) {
     for (const name of names) cluster.command(id, { kind: 'remove', name })
   }
-  cluster.run(minutes(1))
+  cluster.run(minutes(2))
 }
 
 const packed = (cluster: Cluster, id: string) => cluster.stats(id).packedFeeds
