@@ -33,6 +33,7 @@ interface Failure {
 
 export const members: MakeWorkload = (world) => {
   const failures: Failure[] = []
+  const unsuspected = new Set<Failure>()
   return {
     includesAgents: true,
     start(run) {
@@ -50,11 +51,14 @@ export const members: MakeWorkload = (world) => {
       run.node.on('member-join', ({ member }) => living.add(member.name))
       run.node.on('member-failed', ({ member }) => {
         const failure = noteFailure(member)
-        if (!suspects.delete(member.name)) report(world, 'order', failure, 'without a suspicion')
+        if (!suspects.delete(member.name)) unsuspected.add(failure)
       })
       // Tiny limits hold fewer events than one step may bring. After that gap, an application reads the table.
       run.node.on('gap', ({ missed }) => {
         if (!world.plan.hasTinyLimits || !missed) return
+        // The gap comes behind the events of its turn that were kept.
+        for (const one of unsuspected)
+          if (one.by === run && one.atMs === world.nowMs) unsuspected.delete(one)
         for (const member of run.node.members()) {
           const { name, status } = member
           // A crash brings the suspicion and the failure in one step, so the gap may hide both.
@@ -73,6 +77,7 @@ export const members: MakeWorkload = (world) => {
       if (kind === 'flood') checkFlood(world)
     },
     check() {
+      for (const failure of unsuspected) report(world, 'order', failure, 'without a suspicion')
       for (const failure of failures) checkCause(world, failure)
       for (const run of world.runs.filter(({ isKilled }) => isKilled)) {
         const own = failures.filter(({ name, atMs }) => name === run.name && atMs >= run.stopMs)
