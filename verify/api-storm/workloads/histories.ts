@@ -101,6 +101,8 @@ export const histories: MakeWorkload = (world, random) => {
     },
     beforeLeave: tickSome,
     check() {
+      for (const job of new Set(reads.map(([one]) => one)))
+        for (const real of job.runs) if (isThrownLate(world, job, real)) real.result = 'interrupted'
       for (const [job, one] of reads) judgeRead(world, job, one)
     },
   }
@@ -175,6 +177,24 @@ async function work(world: World, job: Job, run: Run, { date, signal }: Partial<
   real.result = signal?.aborted ? 'interrupted' : throws ? 'failed' : 'succeeded'
   world.count(`scheduled run ${real.result}`)
   if (throws) throw Object.assign(new Error('the job fails'), { code: ERROR_CODE })
+}
+
+/** A job without a signal cannot see its abort. Its throw is an interruption after `leave()`, and where a fault may have ended its lease. */
+function isThrownLate(world: World, job: Job, { run, result, endMs }: RealRun): boolean {
+  if (result !== 'failed' || job.withSignal) return false
+  if (run.stopMs <= endMs) return true
+  const isLogged = world.log.warnings.some(
+    ({ name, atMs, text, fields }) =>
+      name === run.name &&
+      atMs === endMs &&
+      Reflect.get(fields, 'job') === job.name &&
+      text.includes('counts as cut off'),
+  )
+  const hasLostLease = world.log.warnings.some(
+    ({ name, atMs, text }) =>
+      name === run.name && atMs <= endMs && text.startsWith('a job has lost its lease'),
+  )
+  return isLogged && hasLostLease
 }
 
 function read(world: World, job: Job, reader: Run): Read {

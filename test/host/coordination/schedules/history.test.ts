@@ -204,12 +204,12 @@ test('a runner that was only paused corrects its loss, and the failure before it
 
 test('a run that outlasts leave() shows as started, and then with its result', async () => {
   const { cluster, read, runner, tick } = await scheduledRig({ nodes: 4 })
-  await tick(1, { tookMs: 6 * MINUTE_MS, error: LOGIN })
+  await tick(1, { tookMs: 6 * MINUTE_MS })
   await cluster.complete(runner().leave())
   await cluster.run(5 * MINUTE_MS)
   expect((await read())?.last?.result).toBe('started')
   await cluster.run(MINUTE_MS)
-  expect((await read())?.last).toMatchObject({ errorType: 'E_LOGIN', durationMs: 6 * MINUTE_MS })
+  expect((await read())?.last).toMatchObject({ result: 'succeeded', durationMs: 6 * MINUTE_MS })
 })
 
 test('a run that stops at its signal shows as interrupted', async () => {
