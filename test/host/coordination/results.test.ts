@@ -6,6 +6,7 @@ import { surveyOf } from '../../../src/agent/activity/survey.ts'
 import { checkJobs } from '../../../src/agent/doctor/job-check.ts'
 import { Random } from '../../../src/core/index.ts'
 import { hostOf } from '../../../src/host/coordination/base/host.ts'
+import { Run as Bid } from '../../../src/host/coordination/leases/caller/run.ts'
 import { RunNews } from '../../../src/host/coordination/leases/voter/run-news.ts'
 import { activityOf } from '../../../src/host/reports/activity/activity.ts'
 import { loggerTo, OnceRig, type Run, recordedJob, settled } from './rig.ts'
@@ -151,4 +152,26 @@ test.each([
   expect([runners.length, errors.length]).toEqual([runs, end === 'throw' ? 1 : 0])
   expect(cluster.nodes.filter((node) => node.metrics().jobs_lost_total === 1)).toHaveLength(lost)
   expect(lines.filter((line) => line.includes('by hand'))).toHaveLength(lost)
+})
+
+test('a claim that has rejected leaves its key free, also where a member has missed that', async () => {
+  await using cluster = await settled({ nodes: 5 })
+  const claim = (name: string) => cluster.node(name).claim('mail', { ttlMs: 3_600_000 })
+  const finish = Bid.prototype.finish
+  const spy = vi.spyOn(Bid.prototype, 'finish').mockImplementationOnce(function (
+    this: Bid,
+    ...given
+  ) {
+    // The end reaches only n2, and the news of the rejection only the others.
+    cluster.partition(['n1', 'n2'])
+    cluster.after(14_990, () => {
+      cluster.heal()
+      cluster.partition(['n2'], { healMs: 40_000 })
+    })
+    return finish.apply(this, given)
+  })
+  onTestFinished(() => spy.mockRestore())
+  await expect(cluster.complete(claim('n1'))).rejects.toThrow('claim mail')
+  await cluster.run(180_000)
+  expect(await cluster.complete(claim('n2'))).toBe(true)
 })

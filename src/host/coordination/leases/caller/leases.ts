@@ -40,6 +40,7 @@ import { BARRED, Lease } from './lease.ts'
 import { LineCalls } from './line-calls.ts'
 import { errorOf, type Miss, queueFull, UNWRITTEN, withTitle } from './misses.ts'
 import { Reports } from './reports.ts'
+import { Revocations } from './revocations.ts'
 import type { Run } from './run.ts'
 import { Stalls } from './stalls.ts'
 import { VoteQueue } from './vote-queue.ts'
@@ -78,6 +79,7 @@ export class Leases implements AttemptParts {
   readonly lineCalls = new LineCalls(this)
   readonly random: Random
   readonly reports: Reports
+  readonly revocations: Revocations
   readonly runs: Runs
   readonly showsExits: boolean
   readonly stalls: Stalls
@@ -115,6 +117,7 @@ export class Leases implements AttemptParts {
     this.#votes = new VoteQueue(this.budget, this.pauses)
     this.client = new VoterClient(host, council, parts.traces, voter)
     this.reports = new Reports(this, parts.rows)
+    this.revocations = new Revocations(this)
     this.stalls = new Stalls(host, council)
     this.held = new HeldLeases(host.clock, this.budget)
     this.join = new JoinWait(this, parts.isReady)
@@ -306,6 +309,7 @@ export class Leases implements AttemptParts {
     this.#lockPauses.end(error)
     for (const lease of this.held) lease.abortWithNode(error)
     this.reports.close(error)
+    this.revocations.close()
     for (const lease of this.held) lease.abandon()
   }
 }

@@ -19,12 +19,14 @@ import type { Voter } from '../voter/voter.ts'
 import { holdRound, type Round, type Verdict } from './ballot.ts'
 import type { Call } from './call.ts'
 import type { Reports } from './reports.ts'
+import type { Revocations } from './revocations.ts'
 
 export interface RunParts {
   readonly host: CoordinationHost
   readonly client: VoterClient
   readonly council: Council
   readonly reports: Reports
+  readonly revocations: Revocations
   readonly runs: Runs
   readonly tokens: Tokens
   readonly traces: Traces
@@ -142,12 +144,12 @@ export class Run {
 
   /** Takes the report of `finish` back. Of two ends of one run, the seats keep the earlier. */
   revoke(): void {
-    const { host, reports, runs, voter } = this.#parts
+    const { host, revocations, runs, voter } = this.#parts
     const untilMs = this.#open.claim?.untilMs ?? 0
     const claim = this.#claim('done', 0)
     runs.end(this.#open, host.clock.now(), claim)
     voter.keepOwn(claim)
-    void reports.send(claim, () => host.clock.now() < untilMs)
+    revocations.add(claim, untilMs)
   }
 
   /** Frees the key. Without `hasWon`, the run withdraws its bid. */
