@@ -6,12 +6,14 @@
 //
 // Invariant: a write that resolved before the call has a lead at its writer, and at the member that confirmed it. A write
 // whose writer had the delete has none at its writer. The answer of the writer therefore decides, if it gives one.
+// A map soon forgets a deletion that a write has outranked, and with it the arrival. A small lead then proves nothing.
 
 import {
   HearsayError,
   type Millis,
   SHARED_CHANNEL,
   type StateReads,
+  slotPlace,
   type WriteMark,
 } from '../../core/index.ts'
 import type { NodeMessages } from '../api/messages-api.ts'
@@ -52,6 +54,8 @@ interface Lead {
   readonly from: string
   /** Undefined if the member gives no answer. */
   readonly ms?: Millis
+  /** It has had the delete, and no longer knows since when. */
+  readonly hasForgotten?: boolean
   /** It knows such questions, so it may answer the next one. */
   readonly isSilent?: boolean
   readonly roundTripMs: Millis
@@ -94,7 +98,10 @@ export class WriteTimes {
       if (deciding.length > 0 && deciding.every(({ ms }) => ms === 0)) return false
       const isClose = deciding.some(({ ms }) => ms)
       if (isClose && ++measured < ROUNDS_MAX) continue
-      if (isClose && deciding[0]?.from === writer) return true
+      if (isClose && deciding[0]?.from === writer) {
+        if (deciding[0].hasForgotten) throw unanswered([{ from: writer, roundTripMs: 0 }])
+        return true
+      }
       // At another member, a reaction to the delete can have such a small lead too.
       if (isClose && !members.has(writer))
         leads.push({ from: writer, isSilent: links.canReach(writer), roundTripMs: 0 })
@@ -132,8 +139,10 @@ export class WriteTimes {
       const asking = request(from, REQUEST, JSON.stringify(written), { timeoutMs })
       const { text } = await links.paths.unlessDoubted(from, asking)
       const roundTripMs = clock.now() - sentMs
-      const leadsMs = listOf(JSON.parse(text), KEYS_MAX)
-      return leadsMs.map((ms): Lead => ({ from, ms: numberOf(ms, 0), roundTripMs }))
+      return listOf(JSON.parse(text), KEYS_MAX).map((one): Lead => {
+        const [ms, hasForgotten] = listOf(one, 2)
+        return { from, ms: numberOf(ms, 0), hasForgotten: hasForgotten === true, roundTripMs }
+      })
     } catch (error) {
       if (ENDS.includes(codeOf(error))) throw error
       const isSilent = (error as HearsayError).reason !== 'no-listener'
@@ -141,13 +150,27 @@ export class WriteTimes {
     }
   }
 
-  #leadOf(question: unknown): Millis {
+  #leadOf(question: unknown): readonly [ms: Millis, hasForgotten: boolean] {
     const { clock, reads } = this.#parts
     const { slotKey, write, agoMs, before } = fieldsOf(question)
-    const arrivedMs = reads.arrivalOf(textOf(slotKey, KEY_LENGTH_MAX), readMark(write))
-    const seenMs = before === undefined ? [] : [reads.arrivalBehind(readMark(before))]
+    const key = textOf(slotKey, KEY_LENGTH_MAX)
+    const mark = before === undefined ? undefined : readMark(before)
+    const arrivedMs = reads.arrivalOf(key, readMark(write))
+    const seenMs = mark === undefined ? [] : [reads.arrivalBehind(mark)]
     const calledMs = Math.min(clock.now() - numberOf(agoMs, 0), ...seenMs)
-    return Math.max(0, calledMs - (arrivedMs ?? calledMs))
+    const ms = Math.max(0, calledMs - (arrivedMs ?? calledMs))
+    return [ms, mark !== undefined && this.#hasForgottenDelete(key, mark)]
+  }
+
+  /** `before` is the caller's last write before its delete. */
+  #hasForgottenDelete(key: string, before: WriteMark): boolean {
+    const { reads } = this.#parts
+    const place = slotPlace(key)
+    if (place?.lattice !== 'register') return false
+    const isHere = reads
+      .slots(place)
+      .some(({ node, version }) => node === before.name && version > before.version)
+    return !isHere && reads.holds({ ...before, version: before.version + 1 })
   }
 }
 

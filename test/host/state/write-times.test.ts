@@ -10,14 +10,16 @@ const write = { name: 'writer', channel: 1, generation: 1, version: 1 }
 
 /** `holder` reports a lead of 20 ms. The writer reports its own, from `answersAtMs` on; without it, the writer has failed. */
 async function verdictOf(
-  writer?: { leadMs: number; answersAtMs: number },
+  writer?: { leadMs: number; answersAtMs: number; hasForgotten?: boolean },
   endsAtMs = Number.POSITIVE_INFINITY,
 ): Promise<boolean | string> {
   const clock = new ManualClock(0)
   const waits = new WaitGroup(clock)
   const request = async (to: string) => {
     clock.jump(ROUND_TRIP_MS)
-    return { text: JSON.stringify([to === 'writer' ? writer?.leadMs : 20]) }
+    return {
+      text: JSON.stringify([to === 'writer' ? [writer?.leadMs, writer?.hasForgotten] : [20]]),
+    }
   }
   const paths = {
     isLate: () => clock.now() < (writer?.answersAtMs ?? 0),
@@ -50,6 +52,7 @@ test.each([
 
 test.each([
   ['has failed', undefined],
+  ['has forgotten when it saw the delete', { leadMs: 20, answersAtMs: 1000, hasForgotten: true }],
   ['stays silent', { leadMs: 0, answersAtMs: 60_000 }],
 ])('the delete rejects if the writer %s', async (_, writer) => {
   expect(await verdictOf(writer)).toContain('writer gave no answer')
