@@ -156,12 +156,13 @@ class Answer {
     // A run that has lost its key and then outlasts `leave()` cannot report its end.
     const isMute = run.stopMs < endMs && this.#maySeemSilent(real.startMs, run.stopMs)
     if (ended.length > 0 && !isMute && this.#mustKnow(run, endMs))
-      return this.#mayBeReplaced(real) ? [...ended, 'lost'] : ended
+      return this.#mayStayLost(real) ? [...ended, 'lost'] : ended
     // A member can get the key before the report of the interruption, which then corrects the loss.
     const mayBeLost =
       run.exitMs <= settledMs ||
       ended[0] === 'interrupted' ||
       hasJumped(run, real.startMs, Math.min(endMs, settledMs)) ||
+      !hasCouncil(this.#world, real.startMs, Math.min(endMs, settledMs)) ||
       this.#maySeemSilent(real.startMs, endMs)
     return [
       ...ended,
@@ -211,10 +212,11 @@ class Answer {
     return run.exitMs + SILENCE_MS + this.#reportMs <= atMs
   }
 
-  /** The report of an end corrects a loss, unless ten later runs have replaced it. */
-  #mayBeReplaced(real: RealRun): boolean {
+  /** The report of an end corrects a loss, unless ten later runs have replaced it. A run that is cut off may show either way. */
+  #mayStayLost(real: RealRun): boolean {
     const later = this.#runs.filter((one) => one !== real && one.plannedMs >= real.plannedMs)
-    return this.#maySeemSilent(real.startMs, real.endMs) && later.length >= KEPT_RUNS
+    const mayStay = later.length >= KEPT_RUNS || real.result === 'interrupted'
+    return mayStay && this.#maySeemSilent(real.startMs, real.endMs)
   }
 
   #maySeemSilent(fromMs: number, endMs: number): boolean {

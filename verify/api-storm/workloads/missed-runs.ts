@@ -12,6 +12,7 @@ const JOBS = 8
 const LATE_MS = 1000
 /** A process needs this long to make up a run: it reads the record, and passes one turn. */
 const MAKE_UP_MS = 10_000
+const KEY_MS = 300_000
 const SHORT_WINDOW_MS = 15_000
 
 interface Start {
@@ -92,7 +93,9 @@ function checkStart(world: World, job: Job, start: Start): void {
   const { takeOver = true, makeUpWithinMs = NEVER } = job.options
   const moment = { what: `${job.name} for ${plannedMs} ms on ${run.id}`, atMs }
   const first = job.starts.find((one) => one.plannedMs === plannedMs) as Start
-  if (first !== start && mustRemember(world, first, atMs))
+  // Clocks that are over five minutes apart can give one planned time two runs.
+  const isApart = Math.abs(first.run.clockOffsetMs - run.clockOffsetMs) > KEY_MS
+  if (first !== start && !isApart && mustRemember(world, first, atMs))
     world.report('duplicates', moment, `has run on ${first.run.id} at ${Math.round(first.atMs)} ms`)
   if (job.ticks.some((tick) => tick.plannedMs === plannedMs)) return
   // A start that was counted in time may be cut off, and its repeat has no time limit.
@@ -101,7 +104,8 @@ function checkStart(world: World, job: Job, start: Start): void {
     atMs + run.clockOffsetMs <= plannedMs + makeUpWithinMs + RECORD_MS + world.slackMs ||
     mayBeRepeat ||
     !world.isHealthy(plannedMs + makeUpWithinMs, atMs)
-  const isPlanned = plannedMs % job.everyMs === 0 && plannedMs > (job.ticks[0]?.plannedMs ?? NEVER)
+  const isPlanned =
+    plannedMs % job.everyMs === 0 && job.ticks.some((tick) => tick.plannedMs < plannedMs)
   const text = `runs without a tick, with ${JSON.stringify(job.options)}`
   const holds = takeOver && isPlanned && isInTime
   world.checkThat('only a missed run is made up', 'duplicates', moment, holds, text)

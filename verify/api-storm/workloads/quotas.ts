@@ -207,8 +207,8 @@ function isOnlySplit(world: World, hits: readonly Hit[]): boolean {
 
 /** A worker that starts while no other member runs is a cluster of its own, which later members cannot find. */
 function isLoneWorker({ runs }: World, run: Run): boolean {
-  const wasThere = (one: Run) => votes(one) && one.startMs <= run.startMs && one.endMs > run.startMs
-  return run.role === 'worker' && !runs.some(wasThere)
+  const wasThere = (one: Run) => votes(one) && one.endMs > run.startMs
+  return run.role === 'worker' && !runs.slice(0, runs.indexOf(run)).some(wasThere)
 }
 
 /** A worker keeps no counts, and an agent has them only in place of missing services. */

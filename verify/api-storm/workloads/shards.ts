@@ -23,6 +23,8 @@ import { Executions } from './executions.ts'
 const NAMES = ['edit', 'rename']
 const KEYS = ['a', 'b', 'c', 'd']
 const WORK_MS = [0, 5, 20, 100]
+/** The failures of one handler after which an owner takes a new token. */
+const REFUSALS = 3
 const TIMEOUT_MS = 20_000
 /** Edits around each leave and fault. */
 const EDITS = 12
@@ -36,7 +38,7 @@ interface Edit {
 interface Document {
   readonly owners: Executions
   fence: number
-  /** The calls that met a fence from a clock that was ahead of the owner's. */
+  /** The calls that met a fence from a clock that was ahead of the owner's, and those that earn the owner a new token. */
   readonly behind: Set<number>
   /** The ids of the calls, in the order in which they have run. */
   edits: readonly number[]
@@ -111,6 +113,7 @@ function serve(
 ): void {
   const { node } = run
   const loaded = new Map<string, readonly number[]>()
+  const refusalsByKey = new Map<string, number>()
   const ownershipByKey = new Map<string, KeyOwnership>()
   node.on('owners-change', () => {
     for (const key of loaded.keys())
@@ -122,6 +125,11 @@ function serve(
     ownershipByKey.set(key, ownership)
     const clockUs = 1000 * (ORIGIN_MS + world.nowMs + run.clockOffsetMs)
     if (document.fence > Math.max(ownership.token, clockUs)) document.behind.add(id)
+    if (document.fence > ownership.token) {
+      const refusals = (refusalsByKey.get(key) ?? 0) + 1
+      refusalsByKey.set(key, refusals)
+      if (refusals <= REFUSALS * NAMES.length) document.behind.add(id)
+    }
     fence(document, ownership)
     const next = [...(loaded.get(key) ?? document.edits), id]
     await world.sleep(run, workMs())
