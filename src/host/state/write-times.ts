@@ -6,7 +6,7 @@
 //
 // Invariant: a write that resolved before the call has a lead at its writer, and at the member that confirmed it. A write
 // whose writer had the delete has none at its writer. The answer of the writer therefore decides, if it gives one.
-// A map soon forgets a deletion that a write has outranked, and with it the arrival. A small lead then proves nothing.
+// A member soon forgets a deletion that a write has replaced, and with it the arrival. A small lead then proves nothing.
 
 import {
   HearsayError,
@@ -166,7 +166,7 @@ export class WriteTimes {
   #hasForgottenDelete(key: string, before: WriteMark): boolean {
     const { reads } = this.#parts
     const place = slotPlace(key)
-    if (place?.lattice !== 'register') return false
+    if (place === undefined) return false
     const isHere = reads
       .slots(place)
       .some(({ node, version }) => node === before.name && version > before.version)
