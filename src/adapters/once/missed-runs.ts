@@ -43,20 +43,30 @@ export interface MissedRunsParts {
 
 export class MissedRuns {
   readonly #parts: MissedRunsParts
-  readonly #sinceMs: number
+  /** When this process got the job, and the offset of the wall clock then. */
+  readonly #since: { readonly ms: number; readonly offsetMs: number }
   /** The times in which this process had the job, and could not start it. */
   readonly #gaps: (readonly [fromMs: number, toMs: number])[] = []
   /** Undefined until a scheduler has shown its times. */
   #schedule: Schedule | undefined
   #upcoming: number[] = []
-  /** The planned time for which the next review is due. */
+  /** When the next review is due: at a planned time, or at once until a quorum has sent the record. */
   #awaitedMs: number | undefined
+  #hasRecord = false
 
   constructor(parts: MissedRunsParts) {
     const { job, schedules } = parts
     this.#parts = parts
     // A job that is removed and added again has missed nothing in between.
-    this.#sinceMs = schedules.reports.ownSinceMs(job) ?? schedules.wallMs()
+    const ms = schedules.reports.ownSinceMs(job) ?? schedules.wallMs()
+    this.#since = { ms, offsetMs: schedules.host.clock.wallOffset() }
+    this.#awaitedMs = schedules.wallMs()
+  }
+
+  /** A clock that is set back passes the times before the start again, and those are not missed. */
+  get #sinceMs(): number {
+    const { ms, offsetMs } = this.#since
+    return ms + Math.min(0, this.#parts.schedules.host.clock.wallOffset() - offsetMs)
   }
 
   get #record(): JobRecord | undefined {
@@ -104,8 +114,10 @@ export class MissedRuns {
       this.#settle(lastMs, this.#isScheduled ? this.#nextTimes(nowMs) : later)
       this.#parts.schedules.exchange.tell(this.#parts.job)
     }
-    this.#awaitedMs = this.#record?.plan?.times.find((ms) => ms > nowMs)
-    return { needsFresh: !isFresh && lastMs !== undefined, nextMs: this.#awaitedMs }
+    const nextMs = this.#record?.plan?.times.find((ms) => ms > nowMs)
+    this.#hasRecord ||= isFresh
+    this.#awaitedMs = this.#hasRecord ? nextMs : nowMs
+    return { needsFresh: !isFresh && lastMs !== undefined, nextMs }
   }
 
   /** For a tick that has its key, and so a fresh record: deals with the earlier times, and stores the next ones. */

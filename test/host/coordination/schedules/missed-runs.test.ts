@@ -189,3 +189,24 @@ test('each tick that has waited for the end of a partition runs, in whatever ord
   const planned = Array.from({ length: 49 }, (_, at) => at / 16)
   expect(rig.runs.toSorted((one, other) => one - other)).toEqual(planned)
 })
+
+test('a clock that is set back soon after the start makes up no run of the time before', async () => {
+  const rig = await steadyRig(1)
+  await rig.until(1)
+  rig.schedule(rig.cluster.node('n1'), 1 / 16, [1.13, 1.7])
+  await rig.until(1.1)
+  rig.cluster.skewClock('n1', -30_000)
+  await rig.until(3)
+  expect(rig.runs.filter((minute) => minute <= 1)).toEqual([])
+})
+
+test('a process that is paused right after it got the job makes up the run of that time', async () => {
+  const rig = await steadyRig(3)
+  rig.schedule(rig.cluster.node('n1'))
+  await rig.until(1.9)
+  rig.cluster.kill('n1')
+  rig.schedule(rig.cluster.node('n2'), 2, [1.9, 2.2])
+  rig.cluster.freeze('n2', 18_000)
+  await rig.until(3.5)
+  expect(rig.runs).toEqual([0, 2])
+})
