@@ -104,8 +104,11 @@ function checkStart(world: World, job: Job, start: Start): void {
     atMs + run.clockOffsetMs <= plannedMs + makeUpWithinMs + RECORD_MS + world.slackMs ||
     mayBeRepeat ||
     !world.isHealthy(plannedMs + makeUpWithinMs, atMs)
+  // A process whose clock is behind stores times that the others have passed.
+  const isFarBehind = world.runs.some(({ clockOffsetMs }) => clockOffsetMs < -KEY_MS)
   const isPlanned =
-    plannedMs % job.everyMs === 0 && job.ticks.some((tick) => tick.plannedMs < plannedMs)
+    plannedMs % job.everyMs === 0 &&
+    (isFarBehind || job.ticks.some((tick) => tick.plannedMs < plannedMs))
   const text = `runs without a tick, with ${JSON.stringify(job.options)}`
   const holds = takeOver && isPlanned && isInTime
   world.checkThat('only a missed run is made up', 'duplicates', moment, holds, text)
