@@ -253,3 +253,18 @@ test('a member that is behind asks nobody for shares or counts after each long t
   cluster.freeze('n1', 300)
   expect(await cluster.hit('n2', 3)).toEqual(QUICK)
 })
+
+test('an idle worker uses no share of a former owner', async () => {
+  await using cluster = await start(ESTIMATE, { nodes: 2 })
+  await cluster.add('worker', { outboundOnly: true })
+  await cluster.hit('worker', 1, cluster.key)
+  await cluster.add('new')
+  await cluster.run(10_000)
+  cluster.storeOn('new')
+  await cluster.run(10_000)
+  const passed = [
+    await cluster.hit('new', LIMIT, cluster.movingKey),
+    await cluster.hit('worker', 3, cluster.movingKey),
+  ]
+  expect(passed.map((one) => one.passed)).toEqual([LIMIT, 0])
+})

@@ -124,12 +124,17 @@ export class Recalls {
     return this.#holders().flatMap(({ name, untilMs }) => (untilMs === NEVER ? name : []))
   }
 
-  /** The grantees of another owner may have passed hits of the counts that it hands over. */
+  /** The grantees of another owner may have passed hits of the counts that it hands over. An idle worker learns of this owner only if it is told. */
   inherit(names: readonly string[]): void {
     const untilMs = this.#host.clock.now() + INHERITED_MS
-    for (const name of names)
-      if (!this.#host.roster.isSelf(name) && this.#holderByName.get(name)?.untilMs !== NEVER)
-        this.#holderByName.set(name, { name, share: this.#nextShare(), untilMs })
+    const { roster } = this.#host
+    for (const name of names) {
+      const before = this.#holderByName.get(name)
+      if (roster.isSelf(name) || before?.untilMs === NEVER) continue
+      this.#holderByName.set(name, { name, share: this.#nextShare(), untilMs })
+      if (before === undefined && roster.leaves.has(name))
+        void this.#courier.ask(name, 'recall', { keys: [] }, () => {})
+    }
   }
 
   #nextShare(): number {
