@@ -1,7 +1,7 @@
 // Gives the state of the council to the parts that are built before it. A member that is cut off confirms no broadcast
 // by itself, and one that lacks its voters asks through the store whether the others go on without it.
 
-import { waitAtMost } from './base/async/waiting.ts'
+import { type Settle, wait } from './base/async/waiting.ts'
 import type { Clock } from './base/clock.ts'
 import type { Council } from './coordination/council/council.ts'
 import { type CouncilState, lacksVoters } from './coordination/council/state.ts'
@@ -35,10 +35,12 @@ export function followCouncil({ broadcasting, clock, council, storage }: CutOffP
     review?.resolve()
     review = undefined
   })
-  broadcasting.isCutOff = async () => {
+  broadcasting.isCutOff = async (group) => {
     if (!isReviewed(council.state)) {
       review ??= Promise.withResolvers()
-      await waitAtMost(clock, { timeoutMs: REVIEW_MS }, review.promise)
+      const { promise } = review
+      const begin = ({ resolve }: Settle<void>) => void promise.then(resolve)
+      await wait({ clock, waiting: { timeoutMs: REVIEW_MS }, group, begin })
     }
     return council.state.kind === 'cut-off'
   }

@@ -6,6 +6,7 @@ import { TOPIC_EVENT } from '../../../core/index.ts'
 import type { Logger } from '../../api/node-api.ts'
 import { type Commands, errorFor } from '../../base/async/commands.ts'
 import { type EffectCalls, livingWaitMs, unconfirmed } from '../../base/async/effect-calls.ts'
+import { WaitGroup } from '../../base/async/waiting.ts'
 import { CallTable } from '../../base/call-table.ts'
 import type { Clock } from '../../base/clock.ts'
 import type { Part } from '../../base/part.ts'
@@ -53,9 +54,10 @@ export interface Told {
 }
 
 export class Broadcasting implements Part {
-  /** The verdict of the council, which is built later. */
-  isCutOff = async () => false
+  /** The verdict of the council, which is built later. The group ends the wait for it. */
+  isCutOff = async (_: WaitGroup) => false
   readonly #parts: BroadcastingParts
+  readonly #waits: WaitGroup
   /** Each sends an event that waits for subscriptions. */
   readonly #delayed = new Set<() => void>()
   /** Events without a payload that are not reported yet. */
@@ -68,6 +70,7 @@ export class Broadcasting implements Part {
 
   constructor(parts: BroadcastingParts) {
     this.#parts = parts
+    this.#waits = new WaitGroup(parts.clock)
     this.#open = new CallTable(parts.limits, 'broadcast')
     parts.large.missed.on((count) => this.#noteMissed(count))
   }
@@ -81,7 +84,7 @@ export class Broadcasting implements Part {
         const headStart = this.#parts.headStart()
         return headStart === undefined ? this.#send(event) : this.#sendAfter(headStart, event)
       })
-      if (event.waits && this.#parts.large.copies.isAlone && (await this.isCutOff()))
+      if (event.waits && this.#parts.large.copies.isAlone && (await this.isCutOff(this.#waits)))
         throw unconfirmed(CUT_OFF)
       return sent
     } finally {
@@ -110,6 +113,7 @@ export class Broadcasting implements Part {
 
   close(why: Error): void {
     this.#parts.large.close(why)
+    this.#waits.end(why)
   }
 
   #sendAfter(headStart: Promise<unknown>, event: Told): Promise<{ readonly id: string }> {

@@ -70,3 +70,14 @@ test('a member that wakes from a long pause has its broadcast confirmed', async 
   await cluster.run(60_000)
   await cluster.complete(cluster.node('n3').broadcast('price', 'tea'))
 })
+
+test('a broadcast that waits for the verdict of the council ends with its node', async () => {
+  await using cluster = await seated(3)
+  const node = cluster.node('n3')
+  for (const name of ['n1', 'n2']) cluster.freeze(name, 120_000)
+  await cluster.until(() => node.members({ status: 'failed' }).length === 2, { withinMs: 60_000 })
+  const outcome = node.broadcast('price', 'tea').catch(({ code }) => code)
+  await cluster.run(10)
+  await cluster.complete(node.close())
+  expect(await Promise.race([outcome, cluster.run(100)])).toBe('HEARSAY_CLOSED')
+})
