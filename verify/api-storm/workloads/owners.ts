@@ -35,9 +35,10 @@ export const owners: MakeWorkload = (world) => {
     world.judge('owners agree in time')
     const key = KEYS.find((one) => run.node.owner(one) !== other.node.owner(one))
     if (key === undefined) return
-    // A busy process emits the event of a change some turns after `owner` shows it.
+    // A busy process emits the event of a change some turns after `owner` shows it. And an owner that has lost its lease
+    // shows its listeners for a moment that the key is elsewhere.
     world.cluster.after(world.slackMs, () => {
-      if (isSteady(run) && isSteady(other))
+      if (isSteady(run) && isSteady(other) && run.node.owner(key) !== other.node.owner(key))
         report('time', run, `and ${other.id} have different owners for ${key}`)
     })
   }
