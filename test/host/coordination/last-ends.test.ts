@@ -86,3 +86,18 @@ test('a seat without a path to the holder learns of the release together with it
   expect(cluster.nowMs - sinceMs).toBeLessThan(4000)
   expect(warnings.filter((line) => line.startsWith('earlier writes'))).toEqual([])
 })
+
+test.each([-60_000, -3_600_000])(
+  'the leave of a member whose clock is off by %i ms frees no finished job',
+  async (skewMs) => {
+    await using cluster = await settled({ nodes: 2, options })
+    const claim = (name: string) => cluster.node(name).claim('mail', { ttlMs: 50_000 })
+    await cluster.complete(cluster.node('n1').lock('first', ignore))
+    cluster.skewClock('n1', skewMs)
+    expect(await cluster.complete(claim('n1'))).toBe(true)
+    cluster.block('tcp', ['n1'])
+    await cluster.complete(cluster.node('n1').leave().catch(ignore))
+    await cluster.run(1000)
+    expect(await cluster.complete(claim('n2'))).toBe(false)
+  },
+)

@@ -2,6 +2,7 @@
 // gossip carries over UDP ahead of the leave. Afterwards no member could ask the node, so a free key would stay taken
 // until its lease ends, and a finished job could run again.
 
+import type { Millis } from '../../../../core/index.ts'
 import type { Commands } from '../../../base/async/commands.ts'
 import type { Clock } from '../../../base/clock.ts'
 import { fieldsOf, listOf, numberOf, textOf } from '../../../base/fields.ts'
@@ -13,11 +14,15 @@ import type { Claim } from './claims.ts'
 const PREFIX = 'ends '
 /** So many ids fit into a small event. */
 const RUNS_PER_EVENT = 16
+/** Members keep an event for this time, so one that seems older comes from a clock that is behind. */
+const AGE_MS_MAX = 600_000
 
 export interface Ends {
   /** The runs that have released their key, or withdrawn their bid. */
   readonly freed: readonly string[]
   readonly finished: readonly Claim[]
+  /** When they were sent, by the wall clocks. A key that ends by then was taken back. */
+  readonly sentMs?: Millis
 }
 
 export function announceEnds(commands: Commands, clock: Clock, { freed, finished }: Ends): void {
@@ -45,8 +50,10 @@ export function readEnds(name: string, payload: Uint8Array, clock: Clock): Ends 
     } = fieldsOf(JSON.parse(text.slice(PREFIX.length)))
     // A repair can bring an event late, and must not keep its key taken for longer.
     const wallMs = numberOf(sentMs, 0, Number.MAX_SAFE_INTEGER)
-    const thenMs = Math.min(clock.now(), wallMs - clock.wallOffset())
+    const ageMs = clock.now() + clock.wallOffset() - wallMs
+    const thenMs = clock.now() - Math.min(Math.max(0, ageMs), AGE_MS_MAX)
     return {
+      sentMs: thenMs,
       freed: listOf(freed, RUNS_PER_EVENT).map((run) => textOf(run)),
       finished: listOf(finished, 1).map((claim) => readClaim(claim, thenMs)),
     }

@@ -125,9 +125,14 @@ export class Voter {
   }
 
   /** Takes the ends that a leaving member reports. A run that has not reported its begin may have lost its vote. */
-  takeEnds({ freed, finished }: Ends): void {
+  takeEnds({ freed, finished, sentMs }: Ends): void {
     const { claims, host } = this.#parts
-    for (const claim of finished) if (isFinished(claim)) this.#keep(claim, '')
+    for (const claim of finished) {
+      // A known end is exact, and a clock that is behind would shorten it.
+      const known = claims.get(claim.key, host.clock.now())
+      const isKnown = isFinished(known) && known?.run === claim.run && claim.untilMs !== sentMs
+      if (isFinished(claim) && !isKnown) this.#keep(claim, '')
+    }
     for (const claim of freed.length === 0 ? [] : claims.open(host.clock.now()))
       if (freed.includes(claim.run)) this.#free(claim, hasBegun(claim))
   }
