@@ -5,7 +5,8 @@ import { countKeyOf } from '../../../src/adapters/limits/shared-counts.ts'
 import { expressStore } from '../../../src/adapters/limits.ts'
 import { Rendezvous } from '../../../src/host/base/rendezvous.ts'
 import { QueueSize } from '../../../src/host/network/links/limits.ts'
-import type { SimCluster } from '../../../src/testing/index.ts'
+import { type SimCluster, virtualStore } from '../../../src/testing/index.ts'
+import { withCouncils } from './council/councils.ts'
 import { loggerTo, messagesOf, settled } from './rig.ts'
 
 const KEYS = Array.from({ length: 60 }, (_, at) => `client ${at}`)
@@ -272,4 +273,19 @@ test('a member that loses the owner right after answers beyond half of the limit
   cluster.heal()
   await cluster.run(30_000)
   expect(await cluster.complete(hit())).toBe(17)
+})
+
+test('a worker gets no count from a member that knows that it is cut off', async () => {
+  await using rig = await withCouncils({ nodes: 4, options: { state: { store: virtualStore() } } })
+  const { cluster, councilOf } = rig
+  await cluster.add('worker', { outboundOnly: true })
+  for (const name of cluster.names) await hitAll(cluster, name)
+  cluster.partition(['n3', 'n4', 'worker'])
+  // The first half that asks the store goes on.
+  await cluster.complete(cluster.node('n1').lock('tie', () => {}))
+  const isCutOff = (name: string) => councilOf(name).state.kind === 'cut-off'
+  await cluster.until(() => ['n3', 'n4'].every(isCutOff), { withinMs: 20_000 })
+  const hits = KEYS.map((key) => storeOn(cluster, 'worker').increment(key))
+  const outcomes = await cluster.complete(Promise.allSettled(hits))
+  expect(outcomes.filter(({ status }) => status === 'fulfilled')).toEqual([])
 })

@@ -168,7 +168,7 @@ export class Router {
 
   /** `others` has the statuses of the owners that the sender has not chosen. */
   answer(from: string, body: Body, news: object): object | Promise<object> {
-    const { host, keepers, kept, onApply, onDispute, quietMs } = this.#parts
+    const { host, keepers, kept, onApply, onDispute, quietMs, refusalOf } = this.#parts
     const changes = listOf(body.changes, BATCH_CHANGES_MAX).map(readChange)
     const now = host.clock.now()
     onApply(now)
@@ -177,9 +177,13 @@ export class Router {
       if (keepers.placement.lifeByName.has(name) && quietMs(name) >= 0.75 * QUIET_MS)
         keepers.passOver(name)
     const [waits, disputed] = [new Set<Promise<unknown>>(), new Set<string>()]
+    const isFromWorker = host.roster.leaves.has(from)
     const counts = changes.map((change) => {
       const owner = keepers.placement.ownerOf(change.key)
-      const wait = owner === host.selfName ? kept.waitOf(change, now) : undefined
+      // A worker learns later than its members that their side is cut off.
+      const isRefused = isFromWorker && refusalOf(change, owner, change.isCovered === true)
+      const ownWait = owner === host.selfName ? kept.waitOf(change, now) : undefined
+      const wait = isRefused ? new Promise(() => {}) : ownWait
       if (wait !== undefined) waits.add(wait)
       else if (owner === host.selfName) return writeOutcome(kept.apply(change, now))
       else if (owner !== undefined) disputed.add(owner)
