@@ -204,10 +204,11 @@ export function mayEnd(world: World, call: Call<unknown>): boolean {
   return (wasAlone && call.run.stopMs < NEVER) || mayBeLost(world, call, world.nowMs)
 }
 
-/** A write is at two members, so it survives one kill. A wrong clock lets members refuse it. */
+/** A write is at two members, so it survives one kill, or one leave that an outage keeps from passing it on. A wrong clock lets members refuse it. */
 function mayBeLost(world: World, { atMs }: Call<unknown>, untilMs: number): boolean {
   const killed = world.runs.filter(
-    ({ isKilled, stopMs }) => isKilled && stopMs >= atMs && stopMs <= untilMs,
+    ({ isKilled, stopMs, endMs }) =>
+      stopMs >= atMs && stopMs <= untilMs && (isKilled || !world.isHealthy(stopMs, endMs)),
   )
   return killed.length > 1 || world.hasWrongClock(0, untilMs)
 }

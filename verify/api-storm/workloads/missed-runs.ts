@@ -3,7 +3,15 @@
 
 import { runOnce, type ScheduledRun } from 'hearsay/once'
 import { pick } from '../plan.ts'
-import { type MakeWorkload, NEVER, ORIGIN_MS, type Run, serves, type World } from '../world.ts'
+import {
+  causeOf,
+  type MakeWorkload,
+  NEVER,
+  ORIGIN_MS,
+  type Run,
+  serves,
+  type World,
+} from '../world.ts'
 import { RECORD_MS } from './conditions.ts'
 import { hasCouncil, mayLoseHistory, maySplit } from './council.ts'
 
@@ -30,6 +38,8 @@ interface Job {
   readonly workers: Run[]
   readonly ticks: Start[]
   readonly starts: Start[]
+  /** The planned times of the ticks that came too late to know whether their runs had begun. The default `onSkip` logs them. */
+  readonly tooLate: number[]
 }
 
 export const missedRuns: MakeWorkload = (world, random) => {
@@ -43,6 +53,7 @@ export const missedRuns: MakeWorkload = (world, random) => {
       workers: [],
       ticks: [],
       starts: [],
+      tooLate: [],
     }),
   )
   const offer = (run: Run) => {
@@ -71,7 +82,11 @@ async function schedule(world: World, job: Job, run: Run): Promise<void> {
   const after = (ms: number) => (Math.floor(ms / job.everyMs) + 1) * job.everyMs
   const start = ({ date }: ScheduledRun) =>
     job.starts.push({ run, plannedMs: Number(date) - ORIGIN_MS, atMs: world.nowMs })
-  const ring = runOnce(run.node, job.name, start, { withSignal: true, onSkip() {}, ...job.options })
+  let tooLateMs = NEVER
+  const onSkip = (error: Error) => {
+    if (causeOf(error) === 'busy') tooLateMs = world.nowMs
+  }
+  const ring = runOnce(run.node, job.name, start, { withSignal: true, onSkip, ...job.options })
   const getNextMatch = (date: Date) => new Date(ORIGIN_MS + after(Number(date) - ORIGIN_MS))
   const task = { timezone: 'UTC', timeMatcher: { getNextMatch } }
   const ownMs = () => world.nowMs + run.clockOffsetMs
@@ -83,7 +98,9 @@ async function schedule(world: World, job: Job, run: Run): Promise<void> {
     job.ticks.push({ run, plannedMs, atMs: world.nowMs })
     // This is the argument of node-cron, which states the planned time and the schedule.
     const date = new Date(ORIGIN_MS + plannedMs)
-    void ring({ date, triggeredAt: date, task })
+    void ring({ date, triggeredAt: date, task }).then(() => {
+      if (tooLateMs === world.nowMs) job.tooLate.push(Number(date) - ORIGIN_MS)
+    })
   }
 }
 
@@ -121,7 +138,7 @@ function checkPlannedTime(world: World, job: Job, plannedMs: number): void {
   if (!mustRemember(world, before, next.atMs + MAKE_UP_MS) || hasWrongClock(world)) return
   const hasRun = job.starts.some((one) => one.plannedMs === plannedMs)
   const hasTick = job.ticks.some((one) => one.plannedMs === plannedMs)
-  if (hasRun && hasTick) return
+  if (hasTick && (hasRun || job.tooLate.includes(plannedMs))) return
   const moment = { what: `${job.name} with ${JSON.stringify(job.options)}`, atMs: plannedMs }
   const time = new Date(ORIGIN_MS + plannedMs).toISOString()
   const isLogged = world.log.warnings.some(({ fields }) => {

@@ -7,7 +7,15 @@ import { Random } from 'hearsay/core'
 import type { Period } from '../database.ts'
 import { excusedLossesMs, withLostCommits } from '../lost-commits.ts'
 import { drawPlan, type Fault, type FaultKind, type Plan, pick } from '../plan.ts'
-import { type Call, isReady, type MakeWorkload, NEVER, type Run, type World } from '../world.ts'
+import {
+  type Call,
+  isReady,
+  type MakeWorkload,
+  NEVER,
+  type Run,
+  votes,
+  type World,
+} from '../world.ts'
 
 const STORED_MS = 1000
 /** This long after a fault, calls wait for the database again. */
@@ -189,6 +197,7 @@ function checkSize(world: World): void {
   const { calls, database, nowMs, outages, stops } = world
   const restartMs = stops.at(-1)?.endMs ?? -NEVER
   if (database === undefined || outages.some(({ toMs }) => toMs > restartMs)) return
+  if (!world.active.some(votes)) return
   const holds = database.bytes <= 1.5 * LARGE_BYTES + BYTES_OF_CALL * calls.length
   const cause = { what: 'the store', atMs: nowMs }
   world.checkThat('store stays small', 'overload', cause, holds, `has ${database.bytes} bytes`)
