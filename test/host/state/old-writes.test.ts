@@ -94,3 +94,18 @@ test.each([3, 7])(
     expect(cluster.nowMs - fromMs).toBeLessThan(5000)
   },
 )
+
+test('nor does the holder after a lease that has expired unnoticed', async () => {
+  await using cluster = await simCluster({ nodes: 3, options: { logger: false } })
+  const n1 = cluster.node('n1')
+  await cluster.complete(prices(n1).set('tea', 1))
+  await cluster.run(70_000)
+  const worker = await cluster.add('worker', { outboundOnly: true })
+  await cluster.complete(worker.acquire('tea'))
+  cluster.crash('worker')
+  await cluster.run(120_000)
+  cluster.crash('n3')
+  const fromMs = cluster.nowMs
+  expect(await cluster.complete(readTea(n1))).toBe(1)
+  expect(cluster.nowMs - fromMs).toBeLessThan(5000)
+})

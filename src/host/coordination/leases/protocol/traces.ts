@@ -84,8 +84,8 @@ export class Traces {
     this.#nextVersion = nextVersion
   }
 
-  add(key: string, traces: readonly Trace[] = NONE): void {
-    for (const trace of traces) this.keep(bucketOf(key), trace)
+  add(key: string, traces: readonly Trace[] = NONE, ageMs: Millis = 0): void {
+    for (const trace of traces) this.keep(bucketOf(key), trace, ageMs)
   }
 
   keep(bucket: number, trace: Trace, ageMs: Millis = 0): void {

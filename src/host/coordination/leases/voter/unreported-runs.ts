@@ -52,7 +52,9 @@ export class UnreportedRuns {
       claims.hasEnded(claim, nowMs) ||
       (host.roster.isGone(claim.holder) && claims.get(key, nowMs)?.run !== claim.run)
     const over = runs.filter(isOver)
-    for (const { holder: name, token } of over) traces.add(key, [{ name, token, isSettled: false }])
+    // A loss dates from the end of its lease, so that a catch-up since then covers it.
+    for (const { holder: name, token, untilMs } of over)
+      traces.add(key, [{ name, token, isSettled: false }], Math.max(0, nowMs - untilMs))
     this.#store(
       key,
       runs.filter((claim) => !over.includes(claim)),
