@@ -53,7 +53,7 @@ const PRESENT =
   'serf prometheus-alertmanager promtool redis-server ip chromium nft go renice wine ld git initdb pgbouncer debootstrap'
 
 /** Runs a copy of the script, with stand-ins for npm and for the programs that it would install. */
-function runList(words: readonly string[], failing = 'no step') {
+function runList(words: readonly string[], failing = 'no step', commit = '') {
   const folder = mkdtempSync(join(tmpdir(), 'hearsay-ci-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   for (const path of ['.ci/run', 'scripts/tally.mjs']) cpSync(path, join(folder, path))
@@ -63,6 +63,7 @@ function runList(words: readonly string[], failing = 'no step') {
   for (const name of PRESENT.split(' ')) standIn(name, '')
   for (const name of ['unshare', 'apt-get']) standIn(name, 'exit 1')
   standIn('npm', NPM)
+  standIn('git', `echo ${commit}`)
   writeFileSync(join(folder, 'calls'), '')
   const env = { PATH: `${folder}/bin:${process.env.PATH}`, FAILING: failing }
   const result = spawnSync(join(folder, '.ci/run'), words, { env, encoding: 'utf8' })
@@ -105,6 +106,15 @@ describe.runIf(IS_LINUX)('.ci/run', () => {
 
   test('runs the test command of the README, and then the slow tests', () => {
     expect(runList([]).calls).toMatch(/^test -- .*^run test:slow -- /ms)
+  })
+
+  test.each([
+    ['0003e0f', 993],
+    ['0003e10', 1],
+  ])('prints the seeds of the API that it draws from the commit %s', (commit, from) => {
+    const { calls, stdout } = runList([], 'no step', commit)
+    expect(calls).toContain(`api-storm --from ${from} --seeds 8`)
+    expect(stdout).toContain(`seeds ${from} to ${from + 7}`)
   })
 
   test('passes the short list unless a step fails', () => {
