@@ -154,24 +154,29 @@ test.each([
   expect(lines.filter((line) => line.includes('by hand'))).toHaveLength(lost)
 })
 
-test('a claim that has rejected leaves its key free, also where a member has missed that', async () => {
-  await using cluster = await settled({ nodes: 5 })
-  const claim = (name: string) => cluster.node(name).claim('mail', { ttlMs: 3_600_000 })
-  const finish = Bid.prototype.finish
-  const spy = vi.spyOn(Bid.prototype, 'finish').mockImplementationOnce(function (
-    this: Bid,
-    ...given
-  ) {
-    // The end reaches only n2, and the news of the rejection only the others.
-    cluster.partition(['n1', 'n2'])
-    cluster.after(14_990, () => {
-      cluster.heal()
-      cluster.partition(['n2'], { healMs: 40_000 })
+test.each([5, 7])(
+  'among %i, a claim that has rejected leaves its key free, also where a member has missed that',
+  async (nodes) => {
+    await using cluster = await settled({ nodes })
+    const last = `n${nodes}`
+    const claim = (name: string) =>
+      cluster.node(name).claim('mail', { ttlMs: 3_600_000, quorum: 4 })
+    const finish = Bid.prototype.finish
+    const spy = vi.spyOn(Bid.prototype, 'finish').mockImplementationOnce(function (
+      this: Bid,
+      ...given
+    ) {
+      // The end reaches only the last member, and the news of the rejection only the others.
+      cluster.partition(['n1', last])
+      cluster.after(14_990, () => {
+        cluster.heal()
+        cluster.partition([last], { healMs: 40_000 })
+      })
+      return finish.apply(this, given)
     })
-    return finish.apply(this, given)
-  })
-  onTestFinished(() => spy.mockRestore())
-  await expect(cluster.complete(claim('n1'))).rejects.toThrow('claim mail')
-  await cluster.run(180_000)
-  expect(await cluster.complete(claim('n2'))).toBe(true)
-})
+    onTestFinished(() => spy.mockRestore())
+    await expect(cluster.complete(claim('n1'))).rejects.toThrow('claim mail')
+    await cluster.run(180_000)
+    expect(await cluster.complete(claim(last))).toBe(true)
+  },
+)

@@ -1,7 +1,7 @@
 // Takes back the end of a `claim` that has rejected.
 //
-// A seat keeps no trace of that, and a single seat with the end turns all callers away. So a quorum is not enough: a member
-// that has missed the news may answer again, or bring the end into a later term. Each new term therefore gets it again.
+// A member keeps no trace of that, and a single one with the end turns callers away. So a quorum is not enough: a member
+// that has missed the news may answer again, or bring the end into a later term. Each return and each term repeats it.
 
 import { BoundedMap } from '../../../../core/base/bounded-map.ts'
 import type { Millis } from '../../../../core/index.ts'
@@ -14,7 +14,7 @@ import type { Reports } from './reports.ts'
 
 const KEPT_MAX = 10_000
 const AGAIN_MS = 1000
-/** A seat that is silent for so long has lost its seat, so its return brings a new term. */
+/** A member that is silent for so long has failed, so its return is noticed. */
 const REPEAT_MS = 30_000
 
 export interface RevocationsParts {
@@ -44,6 +44,10 @@ export class Revocations {
     this.#begin(AGAIN_MS)
   }
 
+  memberReturned(): void {
+    this.#begin(0)
+  }
+
   close(): void {
     this.#alarm.stop()
   }
@@ -58,9 +62,11 @@ export class Revocations {
   #repeat(): void {
     const { client, council, host } = this.#parts
     const nowMs = host.clock.now()
+    const membersFor = ({ key }: Claim) =>
+      host.roster.isFew ? host.roster.names : council.seatsFor(key)
     for (const [claim, untilMs] of this.#untilMsByClaim)
       if (untilMs <= nowMs) this.#untilMsByClaim.delete(claim)
-      else for (const seat of council.seatsFor(claim.key)) client.send(seat, { put: claim })
+      else for (const name of membersFor(claim)) client.send(name, { put: claim })
     if (nowMs < this.#repeatUntilMs) this.#alarm.by(nowMs + AGAIN_MS)
   }
 }
