@@ -6,7 +6,7 @@
 
 import type { JobHistory, JobRun } from 'hearsay/once'
 import { isShort } from '../outages.ts'
-import { type Call, causeOf, NEVER, ORIGIN_MS, type Run, votes, type World } from '../world.ts'
+import { type Call, NEVER, ORIGIN_MS, type Run, votes, type World } from '../world.ts'
 import { RECORD_MS } from './conditions.ts'
 import { endsInSilence, hasCouncil, leaseWaitMs, mayLoseHistory } from './council.ts'
 import { ghostsIn } from './detection.ts'
@@ -63,7 +63,8 @@ export function judgeRead(world: World, job: Truth, read: Read): void {
   const { run, atMs, settledMs, error } = read.call
   if (settledMs === NEVER || run.stopMs <= settledMs) return
   // Members that have lost most seats in silence cannot tell that from a partition.
-  const mayBeCutOff = causeOf(error) === 'silent' && !hasCouncil(world, atMs, settledMs)
+  const isTimeout = Reflect.get(error ?? {}, 'code') === 'HEARSAY_TIMEOUT'
+  const mayBeCutOff = isTimeout && !hasCouncil(world, atMs, settledMs)
   if (
     !mayBeCutOff &&
     world.isHealthy(atMs, settledMs) &&
