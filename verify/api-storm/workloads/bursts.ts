@@ -85,7 +85,13 @@ function checkBurst(world: World, hits: readonly Hit[]): void {
     hasFullQueues || faults.some((fault) => atMs <= fault.overMs && settledMs >= fault.fromMs)
   const passed = hits.filter(passes)
   const sides = Map.groupBy(passed, ({ run }) => (hasFullQueues ? run : sideOf(run, outages)))
-  const mostOfSide = Math.max(0, ...sides.values().map(({ length }) => length))
+  // Unless a partition places it, a worker may reach one side after the other.
+  const sidesOf = (side: unknown, [hit]: readonly Hit[]) =>
+    hit?.run.role === 'worker' && side === hit.run.id ? 2 : 1
+  const mostOfSide = Math.max(
+    0,
+    ...sides.entries().map(([side, all]) => all.length / sidesOf(side, all)),
+  )
   const most = LIMIT + HIDDEN * faults.length + passed.filter(isUnderWay).length
   // A hit without an answer may have counted.
   const doubled = (TRIES_MAX - 1) * hits.filter(hasWaited).length + hits.length - answered.length
