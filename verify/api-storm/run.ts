@@ -119,8 +119,9 @@ async function settleLosses(world: World): Promise<void> {
   const hasCalls = plan.workloads.some((name) => !WITHOUT_CALLS.includes(name))
   const lost = hasCalls ? unaccountedIn(world, NEVER, world.nowMs) : []
   const [member] = world.active.filter(votes)
-  for (const { name, exitMs } of lost) {
-    if (plan.seeds !== 'fixed') await cluster.run(Math.max(0, exitMs + SETTLED_MS - world.nowMs))
+  for (const { name, endMs, exitMs } of lost) {
+    const goneMs = Math.min(endMs, exitMs)
+    if (plan.seeds !== 'fixed') await cluster.run(Math.max(0, goneMs + SETTLED_MS - world.nowMs))
     else if (member) world.call(member, 'remove', () => member.node.remove(name))
   }
   world.settledMs = world.nowMs
