@@ -71,8 +71,8 @@ const onSource: Record<string, ProjectConfig> = {
     isolate: false,
   },
   isolated: { alias, include: ISOLATED },
-  // In `.ci/run`, steps with a higher priority can slow one of these tests to over two minutes.
-  long: { alias, include: [...LONG], isolate: false, testTimeout: 1_200_000 },
+  // The longest of these tests takes over ten minutes alone, and in `.ci/run` other steps have a higher priority.
+  long: { alias, include: [...LONG], isolate: false, testTimeout: 3_600_000 },
 }
 
 export default defineConfig(({ mode }) => ({
