@@ -85,9 +85,11 @@ function checkBurst(world: World, hits: readonly Hit[]): void {
     hasFullQueues || faults.some((fault) => atMs <= fault.overMs && settledMs >= fault.fromMs)
   const passed = hits.filter(passes)
   const sides = Map.groupBy(passed, ({ run }) => (hasFullQueues ? run : sideOf(run, outages)))
-  // Unless a partition places it, a worker may reach one side after the other.
+  // Unless a partition places it, a worker may reach one side after the other. So may a member whose queues are full.
   const sidesOf = (side: unknown, [hit]: readonly Hit[]) =>
-    hit?.run.role === 'worker' && side === hit.run.id ? 2 : 1
+    (hasFullQueues && outages.length > 0) || (hit?.run.role === 'worker' && side === hit.run.id)
+      ? 2
+      : 1
   const mostOfSide = Math.max(
     0,
     ...sides.entries().map(([side, all]) => all.length / sidesOf(side, all)),
