@@ -169,7 +169,7 @@ export class Coordination implements Part {
     const hasNewRunId = this.council.memberChanged(member, change)
     this.counts.memberChanged(member, hasNewBootId || hasNewRunId)
     this.leases.voter.memberChanged(member.name, hasNewRunId)
-    if (member.status === 'alive') this.leases.revocations.memberReturned()
+    if (change === 'join') this.leases.revocations.memberJoined()
     if (member.name === selfName) clock.soon(() => this.singletons.tagsChanged())
   }
 

@@ -154,13 +154,16 @@ test.each([
   expect(lines.filter((line) => line.includes('by hand'))).toHaveLength(lost)
 })
 
-test.each([5, 7])(
+test.each([
+  [5, {}],
+  [7, { quorum: 4 }],
+])(
   'among %i, a claim that has rejected leaves its key free, also where a member has missed that',
-  async (nodes) => {
+  async (nodes, options) => {
     await using cluster = await settled({ nodes })
     const last = `n${nodes}`
     const claim = (name: string) =>
-      cluster.node(name).claim('mail', { ttlMs: 3_600_000, quorum: 4 })
+      cluster.node(name).claim('mail', { ttlMs: 3_600_000, ...options })
     const finish = Bid.prototype.finish
     const spy = vi.spyOn(Bid.prototype, 'finish').mockImplementationOnce(function (
       this: Bid,

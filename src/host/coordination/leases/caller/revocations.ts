@@ -1,7 +1,7 @@
 // Takes back the end of a `claim` that has rejected.
 //
 // A member keeps no trace of that, and a single one with the end turns callers away. So a quorum is not enough: a member
-// that has missed the news may answer again, or bring the end into a later term. Each return and each term repeats it.
+// that has missed the news may answer again, or bring the end into a later term. Each join and each term repeats it.
 
 import { BoundedMap } from '../../../../core/base/bounded-map.ts'
 import type { Millis } from '../../../../core/index.ts'
@@ -44,7 +44,7 @@ export class Revocations {
     this.#begin(AGAIN_MS)
   }
 
-  memberReturned(): void {
+  memberJoined(): void {
     this.#begin(0)
   }
 
