@@ -85,19 +85,16 @@ function checkBurst(world: World, hits: readonly Hit[]): void {
     hasFullQueues || faults.some((fault) => atMs <= fault.overMs && settledMs >= fault.fromMs)
   const passed = hits.filter(passes)
   const sides = Map.groupBy(passed, ({ run }) => (hasFullQueues ? run : sideOf(run, outages)))
-  // Unless a partition places it, a worker may reach one side after the other. So may a member whose queues are full.
-  const sidesOf = (side: unknown, [hit]: readonly Hit[]) =>
-    (hasFullQueues && outages.length > 0) || (hit?.run.role === 'worker' && side === hit.run.id)
-      ? 2
-      : 1
-  const mostOfSide = Math.max(
-    0,
-    ...sides.entries().map(([side, all]) => all.length / sidesOf(side, all)),
-  )
   const most = LIMIT + HIDDEN * faults.length + passed.filter(isUnderWay).length
+  // Unless a partition places it, a worker may reach one side after the other. So may a member whose queues are full.
+  const mayReachTwo = ({ run }: Hit) =>
+    (hasFullQueues || run.role === 'worker') && sideOf(run, outages) === run.id
+  const isWithin = (side: readonly Hit[]) => side.length <= (side.some(mayReachTwo) ? 2 : 1) * most
+  const mostOfSide = Math.max(0, ...sides.values().map(({ length }) => length))
   // A hit without an answer may have counted.
   const doubled = (TRIES_MAX - 1) * hits.filter(hasWaited).length + hits.length - answered.length
-  const holds = mostOfSide <= most && passed.length >= Math.min(answered.length, LIMIT - doubled)
+  const holds =
+    sides.values().every(isWithin) && passed.length >= Math.min(answered.length, LIMIT - doubled)
   const isCalm = faults.length === 0 && !hasFullQueues
   const check = isCalm ? 'exactly the limit passes' : 'limit holds its bound in a fault'
   const text = `begins ${hits.length} hits, of which ${passed.length} pass a limit of ${LIMIT}, and ${mostOfSide} on one side`
