@@ -54,8 +54,8 @@ export const stateMutants: readonly Mutant[] = [
     patches: [
       {
         file: REPLICA,
-        find: 'if (entry.version > this.#base) isNews',
-        replace: 'if (entry.version > 0) isNews',
+        find: 'if (entry.version > this.#base) hasGrown',
+        replace: 'if (entry.version > 0) hasGrown',
       },
     ],
     seed: 107,

@@ -15,7 +15,7 @@ export interface Feed extends FeedId, FeedSummary {
   /** The `feedKeyOf` this feed. */
   readonly key: string
   readonly replica: Replica
-  /** When this node last received something new of it. */
+  /** When this node last received a write of it. */
   changedMs: number
   /** Until then, this node asks for no more of it, because there was no room. */
   fullUntilMs: number

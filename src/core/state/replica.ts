@@ -27,6 +27,8 @@ const NO_ORDER = new VersionOrder()
 export interface Taken {
   /** The delta contained something that this node did not hold. */
   readonly isNews: boolean
+  /** That was a write, and not only what another member has forgotten. */
+  readonly hasGrown: boolean
   readonly changes: readonly KeyChange[]
 }
 
@@ -125,13 +127,13 @@ export class Replica {
   take(delta: DeltaBody, nowMs: number, gapsMax = GAPS_MAX): Taken {
     const changes: KeyChange[] = []
     if (delta.whole && delta.upTo > this.#base) this.#dropMissing(delta, changes)
-    let isNews = false
+    let hasGrown = false
     for (const entry of delta.entries) {
       // The replica is complete up to its base: an older entry may be of a key deleted since.
-      if (entry.version > this.#base) isNews = this.#put(entry, nowMs, changes) || isNews
+      if (entry.version > this.#base) hasGrown = this.#put(entry, nowMs, changes) || hasGrown
     }
-    const hasGrown = this.#cover([delta, ...delta.aboveGaps], Math.min(GAPS_MAX, gapsMax))
-    return { isNews: this.#raiseGcVersion(delta.gcVersion) || hasGrown || isNews, changes }
+    hasGrown = this.#cover([delta, ...delta.aboveGaps], Math.min(GAPS_MAX, gapsMax)) || hasGrown
+    return { isNews: this.#raiseGcVersion(delta.gcVersion) || hasGrown, hasGrown, changes }
   }
 
   /** Drops the keys that a snapshot lacks: they are deleted, and their tombstones forgotten. */

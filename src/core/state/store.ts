@@ -136,8 +136,10 @@ export class Store extends FeedIndex {
     }
     const feed = held?.generation === delta.generation ? held : this.open(delta, nowMs)
     const gapsMax = feed.replica.aboveGaps.length + this.#limits.gapsMax - this.#gaps
-    const { isNews, changes } = this.update(feed, (replica) => replica.take(delta, nowMs, gapsMax))
-    if (isNews) feed.changedMs = nowMs
+    const { isNews, hasGrown, changes } = this.update(feed, (replica) =>
+      replica.take(delta, nowMs, gapsMax),
+    )
+    if (hasGrown) feed.changedMs = nowMs
     feed.fullUntilMs = Number.NEGATIVE_INFINITY
     this.#watchExpiry(feed, changes)
     const keys = held === undefined || held === feed ? changes : [...lostOf(held, feed), ...changes]

@@ -49,7 +49,7 @@ describe('a delta', () => {
     const replica = new Replica()
     const delta = source.deltaAbove(0, ROOM)
     expect(delta && replica.take(delta, 0).isNews).toBe(true)
-    expect(delta && replica.take(delta, 0)).toEqual({ isNews: false, changes: [] })
+    expect(delta && replica.take(delta, 0)).toEqual({ isNews: false, hasGrown: false, changes: [] })
   })
 
   test('with an old write cannot bring back a key whose tombstone is forgotten', () => {
@@ -64,7 +64,7 @@ describe('a delta', () => {
     if (whole === undefined || old === undefined) throw new Error('both fit')
     replica.take(old, 0)
     expect(replica.take(whole, 0).changes).toMatchObject([{ kind: 'delete', key: 'k', version: 2 }])
-    expect(replica.take(old, 0)).toEqual({ isNews: false, changes: [] })
+    expect(replica.take(old, 0)).toEqual({ isNews: false, hasGrown: false, changes: [] })
     expect([replica.base, replica.gcVersion, replica.size]).toEqual([2, 2, 0])
   })
 

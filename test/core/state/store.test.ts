@@ -47,6 +47,18 @@ function admit(store: Store, delta: Delta): string {
   return `${what}: ${store.size} feeds, ${store.keys} keys, ${store.bytes} bytes`
 }
 
+test('a feed changes with a write, and not because another member has forgotten a part of it', () => {
+  const store = new Store(LIMITS)
+  const first = deltaOf('a', keys(2))
+  const changedAfter = (delta: Delta, nowMs: number) => {
+    store.admit(delta, nowMs)
+    return store.find(feedKeyOf(first))?.changedMs
+  }
+  expect(changedAfter(first, 1000)).toBe(1000)
+  expect(changedAfter({ ...first, gcVersion: 1 }, 2000)).toBe(1000)
+  expect(changedAfter(deltaOf('a', keys(3)), 3000)).toBe(3000)
+})
+
 test('a store tells refused own keys from refused shared keys', () => {
   const store = new Store(LIMITS)
   const [own, shared] = ['a', feedKeyOf({ name: 'a', generation: 1, channel: SHARED_CHANNEL })]

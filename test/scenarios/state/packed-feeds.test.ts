@@ -18,6 +18,7 @@ function remove(cluster: Cluster, ...names: readonly string[]): void {
   for (const id of cluster.living()) {
     for (const name of names) cluster.command(id, { kind: 'remove', name })
   }
+  // Each comparison opens the packed feeds again, until a minute has passed without a difference.
   cluster.run(minutes(2))
 }
 
