@@ -82,8 +82,8 @@ export class Envoy {
     return silenceMs(this.#parts.host.paths, ANSWER_MS * 2 ** doublings)
   }
 
-  /** Undefined without an answer. */
-  async ask(name: string, question: Question): Promise<Answer | undefined> {
+  /** Undefined without an answer. The member may need `workMs` to find it. */
+  async ask(name: string, question: Question, workMs = 0): Promise<Answer | undefined> {
     const { acceptor, host, onAnswer } = this.#parts
     if (name === host.selfName) return this.#parts.answer(question)
     const { unanswered } = this
@@ -91,7 +91,8 @@ export class Envoy {
     unanswered.set(name, (unanswered.get(name) ?? 0) + 1)
     try {
       const payload = JSON.stringify({ term: acceptor.term, ...question })
-      const asking = host.request(name, COUNCIL_REQUEST, payload, { timeoutMs: this.answerMs })
+      const timeoutMs = this.answerMs + workMs
+      const asking = host.request(name, COUNCIL_REQUEST, payload, { timeoutMs })
       const answer = readAnswer((await host.paths.unlessDoubted(name, asking)).text)
       hasAnswered = true
       onAnswer(name, answer)

@@ -5,8 +5,8 @@ import { SteppedWait } from '../../base/async/stepped-wait.ts'
 import { pause } from '../../base/async/waiting.ts'
 import type { ReviewParts } from './review.ts'
 
-/** The change takes a few round trips, and two calls of the store. */
-const WITHIN_MS = 3000
+/** The change takes a few round trips, and two calls of a store that may be slow. */
+const WITHIN_MS = 10_000
 const STEP_MS = 250
 const AGAIN_MS = 10
 

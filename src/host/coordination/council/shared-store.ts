@@ -11,11 +11,11 @@ import type { CoordinationHost } from '../base/host.ts'
 import type { Attendance } from './attendance.ts'
 import type { Envoy } from './envoy.ts'
 import type { Seat, Term } from './term.ts'
-import type { Witness } from './witness.ts'
+import { CALL_MS, type Witness } from './witness.ts'
 
 /** The pause after a check that has failed doubles from the first of these times. */
 const PAUSE_MS = { first: 250, silent: 250, failed: 15_000, other: 600_000 }
-/** The pauses before so many repeats fit into the wait of a start (settling.ts). */
+/** A start waits for so many repeats (settling.ts). */
 const QUICK_REPEATS = 3
 
 /** `other`: the member has read another row. `none`: it has no store. */
@@ -130,7 +130,7 @@ export class SharedStore {
     const met = await envoy.ask(name, { op: 'poll' })
     if (!met?.hasStore) return met === undefined ? 'silent' : 'none'
     const row = await witness.settle(rowOf(host.processId, ++this.#rank))
-    const answer = row && (await envoy.ask(name, { op: 'read', process: host.processId }))
+    const answer = row && (await envoy.ask(name, { op: 'read', process: host.processId }, CALL_MS))
     if (row === undefined || answer?.process !== met.process || answer.read === undefined)
       return 'failed'
     if (answer.read < row.rank) return 'other'

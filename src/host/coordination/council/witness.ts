@@ -22,7 +22,7 @@ import type { Term, Win } from './term.ts'
 /** A holder without a seat learns the outcome at its next renewal, up to 10 s later. That makes less than 15 s. */
 const CONFIRM_MS = 4000
 /** A call may wait behind a snapshot, or on a connection that a failover has left hanging. */
-const CALL_MS = 8000
+export const CALL_MS = 8000
 /** Stands for the winner of a tie whose row a later tie has replaced. */
 const UNKNOWN = ''
 

@@ -272,3 +272,19 @@ test('so does one that itself blocks twice while the old one asks it', async () 
     expect(await lockMs(cluster, 'new')).toBeLessThan(5000)
   }
 })
+
+test.each([1000, 3000])(
+  'a replica has its seat when it is ready, also if the store needs %i ms for each call',
+  async (callMs) => {
+    await using rig = await besideStore(1)
+    const { cluster, store } = rig
+    const { settle } = store
+    store.settle = (...given) =>
+      new Promise((resolve) => cluster.after(callMs, () => resolve(settle(...given))))
+    await lockMs(cluster, 'n1')
+    await cluster.run(100_000)
+    await cluster.add('new')
+    cluster.crash('n1')
+    expect(await lockMs(cluster, 'new')).toBeLessThan(5000)
+  },
+)
