@@ -58,6 +58,24 @@ test('without the token an edit is not saved, stays, and all tabs work', async (
   expect(prices.get('tea')).toBe(1)
 })
 
+test('the word "Saved" goes when another member writes the key', async () => {
+  const { page, theirs } = await editing()
+  await press(page, 'Save')
+  await saved(page)
+  await shown(page, 'Written by ann')
+  await theirs.set('tea', 3, ALL)
+  await page.getByText(/^Saved\.$/).waitFor({ state: 'detached' })
+})
+
+test('a question is cancelled when the page changes', async () => {
+  const { page, prices } = await editing()
+  await press(page, 'Delete')
+  await page.getByRole('dialog').waitFor()
+  await page.evaluate('location.hash = "#state"')
+  await page.getByRole('dialog').waitFor({ state: 'detached' })
+  expect(prices.get('tea')).toBe(1)
+})
+
 test('the browser asks before a reload drops an edit', async () => {
   const { page } = await editing()
   const asked = page.waitForEvent('dialog')

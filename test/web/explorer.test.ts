@@ -296,6 +296,17 @@ describe('dead, or just slow?', () => {
     await scene.getByRole('heading', { name: /failed \d\d?\ss ago/ }).waitFor()
   })
 
+  test('the tile of a host that is switched off says so, and Esc closes its card', async () => {
+    const page = await open()
+    const scene = page.locator('#dead-or-slow')
+    await scene.scrollIntoViewIfNeeded()
+    await scene.getByRole('button', { name: 'Switch off a host' }).click()
+    await scene.getByText('really: switched off').waitFor()
+    await scene.locator('.case').first().waitFor()
+    await page.keyboard.press('Escape')
+    await expect.poll(() => scene.locator('.case').count()).toBe(0)
+  })
+
   test.each([
     ['Freeze one', 'its process hangs', 'check its log, CPU and memory'],
     ['Switch off a host', 'its host is down', 'check whether this host can reach'],

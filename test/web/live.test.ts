@@ -72,9 +72,27 @@ describe('a member that blocks', () => {
     await ann.broadcast('deploy', 'v2')
     await page.getByRole('link', { name: 'deploy' }).click()
     await headline(page, /deploy: 2 of \d heard/)
+    await page.getByText('Failed members are not asked: cat.').waitFor()
     cat.resume()
     await headline(page, /deploy: 3 of 3 heard/)
   })
+})
+
+test('a member that has left is no voter or holder, whatever the last reports say', async () => {
+  const { bob, page, open } = await startScene(browser)
+  await bob.acquire('certificate')
+  await open('#activity')
+  await page.getByRole('row', { name: /^certificate bob for/ }).waitFor()
+  await page.getByText(/Voters: .*bob/).waitFor()
+  const survey = await (await page.waitForResponse('**/v1/activity')).json()
+  const members = survey.members.filter(({ member }: { member: string }) => member !== 'bob')
+  await page.route('**/v1/activity', (route) =>
+    route.fulfill({ json: { ...survey, members, silent: ['bob'] } }),
+  )
+  await page.getByRole('row', { name: /^certificate bob \(silent/ }).waitFor()
+  await bob.leave()
+  await page.getByRole('row', { name: /^certificate/ }).waitFor({ state: 'detached' })
+  await page.getByText('Voters: ann.').waitFor()
 })
 
 describe('the comparison of a key', () => {

@@ -29,7 +29,7 @@ export function withLastHeard(survey: Survey): Heard {
   const heardMsByMember = new Map<string, number>()
   for (const [name, { report, atMs }] of lastByMember) {
     if (answered.has(name)) continue
-    if (survey.silent.includes(name) || (listed.has(name) && arrivalMs - atMs < FAILED_KEPT_MS)) {
+    if (listed.has(name) && (survey.silent.includes(name) || arrivalMs - atMs < FAILED_KEPT_MS)) {
       members.push(stillHeld(report, survey))
       heardMsByMember.set(name, atMs)
     } else lastByMember.delete(name)

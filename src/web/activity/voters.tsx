@@ -3,10 +3,12 @@
 import { votersOf } from '../../agent/activity/summary.ts'
 import type { Survey } from '../../agent/http/activity-shapes.ts'
 import { listText } from '../case/case-summary.ts'
-import { seenBy } from '../dashboard/cluster.ts'
+import { list, seenBy } from '../dashboard/cluster.ts'
 
 export function Voters({ survey }: { readonly survey: Survey }) {
-  const voters = votersOf(survey, seenBy.value)
+  // The list of members is newer than the reports.
+  const left = new Set(list.value.flatMap(({ name, status }) => (status === 'left' ? name : [])))
+  const voters = votersOf(survey, seenBy.value).filter((name) => !left.has(name))
   if (voters.length === 0) return null
   return (
     <p class="roles">

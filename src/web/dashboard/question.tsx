@@ -60,7 +60,13 @@ export function Question() {
 
 function Dialog({ question }: { readonly question: OpenQuestion }) {
   const dialog = useRef<HTMLDialogElement>(null)
-  useLayoutEffect(() => dialog.current?.showModal(), [])
+  useLayoutEffect(() => {
+    dialog.current?.showModal()
+    // On another page, the question would seem to be about something else.
+    const cancel = () => dialog.current?.close()
+    addEventListener('hashchange', cancel)
+    return () => removeEventListener('hashchange', cancel)
+  }, [])
   const onClose = (): void => {
     const isAgreed = dialog.current?.returnValue === AGREED
     if (open.value === question) open.value = undefined

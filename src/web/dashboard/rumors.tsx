@@ -71,6 +71,7 @@ function Report({ id }: { readonly id: string }) {
       </h1>
     )
   const { report, later } = answer.value
+  const failed = present.value.flatMap(({ name, status }) => (status === 'failed' ? name : []))
   return (
     <>
       <h1>
@@ -79,6 +80,7 @@ function Report({ id }: { readonly id: string }) {
       {later.length > 0 && (
         <p>Not counted: {namesText(later)} started or restarted after this event.</p>
       )}
+      {failed.length > 0 && <p>Failed members are not asked: {namesText(failed)}.</p>}
       {report.heard.length === 0 ? (
         <p>Members keep an event for at most an hour, and lose it when they restart.</p>
       ) : (

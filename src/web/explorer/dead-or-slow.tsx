@@ -6,6 +6,7 @@ import { useCallback, useRef } from 'preact/hooks'
 import type { Standing } from '../../sim/lab/living/living-cluster.ts'
 import { CaseCard } from '../case/case-card.tsx'
 import { summarizeCase } from '../case/case-summary.ts'
+import { useKey } from '../keys.tsx'
 import { useFirstView } from './in-view.ts'
 import { LivingMembers, NAMES } from './living-members.ts'
 
@@ -28,6 +29,7 @@ export function DeadOrSlow() {
   }, [members, problem])
   useFirstView(root, begin)
   const living = members.value
+  useKey('Escape', () => living?.closeCase())
   return (
     <section class="scene" id="dead-or-slow" ref={root}>
       <h2 class="title">Dead, or just slow?</h2>

@@ -21,7 +21,8 @@ const WITNESSES = 3
 
 const isWell = ({ state, seenAs }: Standing): boolean =>
   state === 'runs' && seenAs.dead + seenAs.suspect === 0
-const isRecovering = (one: Standing): boolean => one.state !== 'crashed' && !isWell(one)
+const lives = ({ state }: Standing): boolean => state === 'runs' || state === 'frozen'
+const isRecovering = (one: Standing): boolean => lives(one) && !isWell(one)
 
 export class LivingMembers {
   readonly #script: CoreScript
@@ -108,6 +109,11 @@ export class LivingMembers {
     }
   }
 
+  closeCase(): void {
+    this.#victim = undefined
+    this.#look()
+  }
+
   /** Chooses a healthy member, another one each time; none while there is an obstacle. */
   #pick(): string | undefined {
     if (this.#obstacle.peek() !== undefined) return undefined
@@ -116,7 +122,7 @@ export class LivingMembers {
   }
 
   #findObstacle(standings: readonly Standing[]): string | undefined {
-    if (standings.filter(({ state }) => state !== 'crashed').length <= WITNESSES) {
+    if (standings.filter(lives).length <= WITNESSES) {
       return `The last ${WITNESSES} members stay, to detect the failures. Reload the page to start again.`
     }
     if (this.#isCut.peek()) return 'Mend the network before you break a member.'

@@ -1,6 +1,6 @@
 // The editor of a key, where the agent lets pages write, and the list of edits that are not saved.
 
-import { useState } from 'preact/hooks'
+import { useEffect, useState } from 'preact/hooks'
 import { seenBy } from '../dashboard/cluster.ts'
 import { useChange } from '../dashboard/use-change.tsx'
 import type { SharedKeyJson } from './api.ts'
@@ -22,6 +22,10 @@ export function Change({ map, item, present, onDone }: ChangeProps) {
   const [isOpen, setOpen] = useState(draft !== undefined)
   // Until the user types, the field follows the writes of others.
   const shown = draft ?? (present?.text == null ? undefined : { seen: present, text: present.text })
+  // "Saved." must not stand below the value of another member.
+  useEffect(() => {
+    if (draft === undefined && present !== undefined && present.writer !== seenBy.peek()) clear()
+  }, [present?.hash])
   const saveDraft = async (saved: Draft): Promise<void> => {
     await save(saved)
     // The user may have left this page, returned and typed on while the agent was writing.

@@ -14,7 +14,7 @@ import { kill } from '../../watchers.ts'
 export interface Standing {
   readonly name: string
   /** The fault that it really has. */
-  readonly state: 'runs' | 'frozen' | 'crashed'
+  readonly state: 'runs' | 'frozen' | 'crashed' | 'switched off'
   /** How many of the other running members hold it in each status. */
   readonly seenAs: Readonly<Record<Status, number>>
 }
@@ -90,7 +90,7 @@ export class LivingCluster {
   /** Switches off the machine of a member, which then answers nothing. */
   switchOff(name: string): void {
     this.#cluster.crash(name, 'silent')
-    this.#noteFault(name, 'crashed')
+    this.#noteFault(name, 'switched off')
   }
 
   /** Pauses a process; its machine still accepts connections. */
