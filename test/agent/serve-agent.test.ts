@@ -1,6 +1,7 @@
 // Tests `serveAgent`: commands find the node of an application, whose HTTP server has the
 // dashboard.
 
+import { once } from 'node:events'
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs'
 import { createServer, Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
@@ -153,4 +154,24 @@ test('an open event stream does not keep the server of the application from clos
     .catch(() => 'ended')
   await new Promise((resolve) => server.close(resolve))
   expect(await stream).toBe('ended')
+})
+
+test('a browser that closes while the members are asked causes no warning', async () => {
+  const node = await partsOf(new FakeWorld()).createNode({ name: 'web-1' })
+  const served = await serveAgent(node, { token: 'a-token-of-some-length' })
+  open.push(served.close)
+  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
+  const closing = new AbortController()
+  const ended = Promise.withResolvers<void>()
+  vi.spyOn(node.state, 'sync').mockImplementation(async ({ signal } = {}) => {
+    closing.abort()
+    await once(signal as AbortSignal, 'abort')
+    setImmediate(ended.resolve)
+    throw signal?.reason
+  })
+  const init = { ...bearing('a-token-of-some-length'), signal: closing.signal }
+  await expect(fetch(`${served.url}v1/state/maps/flags?sync=1`, init)).rejects.toThrow('aborted')
+  await ended.promise
+  expect(warn.mock.calls).toEqual([])
+  warn.mockRestore()
 })

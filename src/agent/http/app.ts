@@ -93,7 +93,7 @@ export function createApp(options: AppOptions): Hono {
       ),
     ),
   )
-  app.onError((error) => errorResponse(error, options.onError))
+  app.onError((error, { req }) => errorResponse(error, req.raw.signal, options.onError))
   return app
 }
 
@@ -230,13 +230,18 @@ function valueResponse(result: unknown, accept: string | undefined): Response {
   return new Response(Buffer.from(valueBase64, 'base64'), { headers: { 'Content-Type': type } })
 }
 
-function errorResponse(error: unknown, onError: (error: unknown) => void): Response {
+function errorResponse(
+  error: Error,
+  signal: AbortSignal,
+  onError: AppOptions['onError'],
+): Response {
   if (error instanceof HearsayError) {
     const { code, message } = error
     return jsonResponse(STATUS_BY_CODE[code], { error: { code, message } })
   }
   if (error instanceof Refused) return refusalResponse(error.refusal)
-  if (codeOf(error) === 'ECONNRESET') {
+  // The reason of the signal is a text, which reaches this function as the message of an error.
+  if (codeOf(error) === 'ECONNRESET' || error.message === signal.reason) {
     // The caller closed the connection early: this is no internal error, and the answer has no reader.
     return refusalResponse(refuse(400, 'bad-request', 'the body is incomplete'))
   }
