@@ -4,7 +4,7 @@ import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { vi } from 'vitest'
 import { type Database, msToNextNight, PATIENTLY, type Pod } from './billing.ts'
-import { separate } from './hosts.ts'
+import { repeatsTo, separate } from './hosts.ts'
 import type { Fault, Stage } from './trial.ts'
 
 /** The longest lease, and the time to repeat a run after it. */
@@ -138,6 +138,8 @@ export const isolation: Fault = async ({ service, away, size, changePrice }) => 
   await pod.host.cut()
   await Promise.all([other && changePrice(other), sleep(PARTITION_MS)])
   await pod.host.heal()
+  // A statement of the application hangs until its connection tries again, and holds up the edits of its document.
+  while (await repeatsTo(pod.host, service.primary.host)) await sleep(250)
 }
 
 // ---- kills of all ---------------------------------------------------------------------------

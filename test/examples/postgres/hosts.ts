@@ -66,6 +66,13 @@ export async function makeNetwork() {
   }
 }
 
+/** Whether a connection of this host to that one still repeats a segment, which TCP does ever more seldom. */
+export async function repeatsTo(host: Host, other: Host): Promise<boolean> {
+  const command = `${host.enter} ss -Htno state established dst ${other.address}`
+  const { stdout } = await promisify(execFile)('sh', ['-c', command])
+  return /timer:\(on,[^,]*,[1-9]/.test(stdout)
+}
+
 /** The packets between a host and some others vanish. Resolves with the function that ends this. */
 export async function separate(host: Host, others: readonly Host[]) {
   const change = (command: (address: string) => string) =>
