@@ -7,7 +7,7 @@
 
 import { hasConsent, openTerms } from './acceptor.ts'
 import { type Answers, isIn, votesIn } from './envoy.ts'
-import { TIE_AFTER_MS } from './late-seats.ts'
+import { tieAfterMs } from './late-seats.ts'
 import { getsWitness, nextSeats, type SeatParts, wantedSeats, youngestBut } from './next-seats.ts'
 import { callRoll, type RollCallParts } from './roll-call.ts'
 import type { Obstacle } from './roll-call-rule.ts'
@@ -66,8 +66,9 @@ export async function review(parts: ReviewParts, options: ReviewOptions): Promis
 async function pollSeats(parts: ReviewParts, options: ReviewOptions): Promise<Answers> {
   const { acceptor, envoy, host } = parts
   const [asked, answers] = [new Set<string>(), new Map(await envoy.poll([host.selfName]))]
-  const mayTie = (acceptor.term?.tie ?? acceptor.term?.won) !== undefined
-  const lateMs = options.isHurried ? 0 : mayTie ? TIE_AFTER_MS : undefined
+  const { term } = acceptor
+  const mayTie = term !== undefined && (term.tie ?? term.won) !== undefined
+  const lateMs = options.isHurried ? 0 : mayTie ? tieAfterMs(parts, term) : undefined
   const poll = async (names: readonly string[]) => {
     const unasked = names.filter((name) => name !== host.selfName && !asked.has(name))
     for (const name of unasked) asked.add(name)

@@ -215,19 +215,22 @@ describe('on an ordinary day', () => {
     vanishes: (cluster: SimCluster) => cluster.crash('script'),
     blocks: (cluster: SimCluster) => cluster.freeze('script', 3000),
   }
-  test.each(Object.entries(ends))('a script that %s delays no lock for 400 ms', async (_, end) => {
-    await using rig = await besideStore(1)
-    const { cluster } = rig
-    await lockMs(cluster, 'n1')
-    await cluster.run(100_000)
-    await cluster.add('script')
-    await cluster.run(1000)
-    end(cluster)
-    for (let turns = 0; turns < 20; turns++) {
-      expect(await lockMs(cluster, 'n1')).toBeLessThan(400)
-      await cluster.run(500)
-    }
-  })
+  test.each(Object.entries(ends))(
+    'an unlisted script that %s delays no lock for 400 ms',
+    async (_, end) => {
+      await using rig = await besideStore(1, { seeds: 'fixed' })
+      const { cluster } = rig
+      await lockMs(cluster, 'n1')
+      await cluster.run(100_000)
+      await cluster.add('script')
+      await cluster.run(1000)
+      end(cluster)
+      for (let turns = 0; turns < 20; turns++) {
+        expect(await lockMs(cluster, 'n1')).toBeLessThan(400)
+        await cluster.run(500)
+      }
+    },
+  )
 })
 
 test('a replica that blocks while it starts still has its seat when it is ready', async () => {
@@ -288,3 +291,29 @@ test.each([1000, 3000])(
     expect(await lockMs(cluster, 'new')).toBeLessThan(5000)
   },
 )
+
+test('a new replica that blocks for a second keeps its vote, although the old one takes locks', async () => {
+  await using rig = await besideStore(1, { seeds: 'name' })
+  const { cluster } = rig
+  await lockMs(cluster, 'n1')
+  await cluster.run(100_000)
+  await cluster.add('new')
+  cluster.freeze('new', 1000)
+  cluster
+    .node('n1')
+    .lock('busy', () => {})
+    .catch(() => {})
+  await cluster.run(900)
+  cluster.crash('n1')
+  expect(await lockMs(cluster, 'new')).toBeLessThan(5000)
+})
+
+test('the old replica gets a lock within 2 s if the host of the new one is lost', async () => {
+  await using rig = await besideStore(1, { seeds: 'name' })
+  const { cluster } = rig
+  await lockMs(cluster, 'n1')
+  await cluster.run(100_000)
+  await cluster.add('new')
+  cluster.crash('new')
+  expect(await lockMs(cluster, 'n1')).toBeLessThan(2000)
+})
