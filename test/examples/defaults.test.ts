@@ -90,6 +90,8 @@ describe.concurrent('a service with mistakes', () => {
       await faults.killAcrossNight(stage)
       for (const pod of stage.service.serving) await stage.clients.ask('/price/tea', pod)
       await stage.changePrice()
+      // The judge delivers it again, which fails only if the new pods have seen it.
+      await stage.clients.ask('/once/after-the-kill')
     })
     expect(Object.keys(findings)).toEqual([
       'double charges',
