@@ -67,11 +67,7 @@ export function Change({ map, item, present, onDone }: ChangeProps) {
               clear()
             }}
           />
-          {present?.lease && present.writer !== seenBy.value && (
-            <p>
-              After saving, readers see it as long as {seenBy} runs, instead of {present.writer}.
-            </p>
-          )}
+          {present?.lease && <NewHolder writer={present.writer} />}
           <p class="filters">
             <button type="button" onClick={() => run('saved', () => saveDraft(shown))}>
               Save
@@ -87,6 +83,15 @@ export function Change({ map, item, present, onDone }: ChangeProps) {
       )}
       <p>{status}</p>
     </>
+  )
+}
+
+function NewHolder({ writer }: { readonly writer: string }) {
+  if (writer === seenBy.value) return null
+  return (
+    <p>
+      After saving, readers see it as long as {seenBy} runs, instead of {writer}.
+    </p>
   )
 }
 
