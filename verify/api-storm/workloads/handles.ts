@@ -22,7 +22,8 @@ export const handles: MakeWorkload = (world, random) => {
   async function use(run: Run, lock: LockHandle, habit: Habit): Promise<void> {
     const expiry = { run, atMs: world.nowMs + TTL_MS, endedMs: NEVER }
     const holding = holds.execute(run, lock, habit === 'releases' ? 100 : NEVER)
-    if (habit === 'releases') return await holding.then(lock.release)
+    if (habit === 'releases')
+      return await holding.then(() => void world.call(run, 'release', lock.release))
     expiries.push(expiry)
     if (habit === 'extends') {
       expiry.atMs += TTL_MS
