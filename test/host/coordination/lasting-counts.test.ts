@@ -366,6 +366,25 @@ test('equal halves without a store go on counting, and add their counts afterwar
   expect(new Set(counts.map((count) => count?.totalHits))).toEqual(new Set([4]))
 })
 
+test('two members that meet again over UDP add their counts once TCP works too', async () => {
+  await using cluster = await settled({ nodes: 2, options: { logger: false } })
+  const stores = cluster.nodes.map((node) => expressStore(node, 'api'))
+  for (const store of stores) store.init({ windowMs: 3_600_000, limit: 1000 })
+  const hitAtBoth = () => cluster.complete(Promise.all(stores.map((one) => one.increment('ann'))))
+  await hitAtBoth()
+  await cluster.run(1000)
+  cluster.partition(['n2'])
+  await cluster.run(10_000)
+  await hitAtBoth()
+  cluster.heal()
+  cluster.block('tcp', ['n2'])
+  await cluster.run(20_000)
+  expect(cluster.viewsAgree()).toBe(true)
+  cluster.heal()
+  await cluster.run(30_000)
+  expect((await hitAtBoth()).map(({ totalHits }) => totalHits).sort()).toEqual([5, 6])
+})
+
 test('exactly the limit passes while the path between two members is broken', async () => {
   await using cluster = await start()
   cluster.cut('n1', 'n2')

@@ -130,6 +130,12 @@ export class Arrivals {
     this.#poll.by(clock.now() + pauseMs(paths, PAUSE_MS_MAX))
   }
 
+  /** Asks a member that was passed over, and goes on until it answers or has gone. */
+  pollNow(name: string): void {
+    this.planPoll()
+    this.meetOnce(name, false)
+  }
+
   close(): void {
     this.#isClosed = true
     this.#poll.stop()
@@ -150,8 +156,6 @@ export class Arrivals {
 
   #askPassedOver(): void {
     const { host, keepers } = this.#parts
-    const living = [...keepers.passedOver].filter((name) => !host.roster.isGone(name))
-    if (living.length > 0) this.planPoll()
-    for (const name of living) this.meetOnce(name, false)
+    for (const name of [...keepers.passedOver]) if (!host.roster.isGone(name)) this.pollNow(name)
   }
 }

@@ -289,7 +289,7 @@ export class Counts {
     if (!isLiving(member) || roster.view(name) === undefined)
       return this.#courier.memberGone(name, member.status === 'dead' && !member.hasCrashed)
     if (this.#limiter === 'used') this.#blocks.watch()
-    if (known?.isPassedOver) return this.#arrivals.meetOnce(name, false)
+    if (known?.isPassedOver) return this.#arrivals.pollNow(name)
     if (!this.#arrivals.hasJoined || !mayKeep(member)) return
     const mayDiffer = known?.process
       ? hasRestarted ||
