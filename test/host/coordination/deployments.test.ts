@@ -83,3 +83,18 @@ test('members that all leave at once have nothing to wait for', async () => {
   const left = cluster.nodes.map((node) => node.leave({ onUnfinished }))
   await cluster.complete(Promise.all(left), { withinMs: 2000 })
 })
+
+test('a free lock waits under 900 ms while three voters leave in a row, 20 ms away', async () => {
+  await using cluster = await settled({ nodes: 5, delayMs: 20 })
+  const node = cluster.node('n1')
+  await cluster.complete(node.lock('first', () => {}))
+  for (const [at, name] of ['n2', 'n3', 'n4'].entries())
+    cluster.after(at * 350, () => void cluster.node(name).leave())
+  const waits: Promise<number>[] = []
+  for (let at = 0; at < 75; at++) {
+    const askedMs = cluster.nowMs
+    waits.push(node.lock(`key ${at}`, () => cluster.nowMs - askedMs))
+    await cluster.run(20)
+  }
+  expect(Math.max(...(await cluster.complete(Promise.all(waits))))).toBeLessThan(900)
+})

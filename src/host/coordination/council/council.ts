@@ -238,11 +238,17 @@ export class Council {
     const { clock } = this.#parts.host
     const alarm = clock.alarm(() => this.term === term && this.#reviewer.hurry())
     alarm.set(clock.now() + patienceMs(this.#parts, term, untilMs))
-    this.#awaitingTerm.add(onTerm)
+    const stop = this.onNextTerm(onTerm)
     return () => {
       alarm.clear()
-      this.#awaitingTerm.delete(onTerm)
+      stop()
     }
+  }
+
+  /** Reports the next term, unless the returned function is called first. */
+  onNextTerm(onTerm: () => void): () => void {
+    this.#awaitingTerm.add(onTerm)
+    return () => void this.#awaitingTerm.delete(onTerm)
   }
 
   /** This node has read finished keys from its storage. The seats get them once they are known. */

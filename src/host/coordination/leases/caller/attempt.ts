@@ -8,7 +8,7 @@
 
 import { backOffMs } from '../../../../core/base/back-off.ts'
 import type { Millis, Random } from '../../../../core/index.ts'
-import type { Begin, WaitGroup } from '../../../base/async/waiting.ts'
+import { type Begin, type WaitGroup, wait as waitFor } from '../../../base/async/waiting.ts'
 import { invariant } from '../../../base/invariant.ts'
 import type { Faults } from '../../../reports/faults/faults.ts'
 import { ASK_MS, LEASE_MS, PAUSE_MS_MAX, PAUSE_MS_MIN } from '../../base/times.ts'
@@ -122,7 +122,7 @@ export class Attempt {
       // A round that has timed out shows no round trip.
       const roundTripMs = roundMs < askMs ? roundMs : 0
       if (verdict.kind !== 'again' || rounds >= ROUNDS_BESIDE_RIVAL)
-        await this.#parts.pausesOf(call).pause(this.#pauseMs(verdict, rounds, roundTripMs), call)
+        await this.#pause(this.#pauseMs(verdict, rounds, roundTripMs))
     }
     return this.#lastMiss ?? { kind: 'undecided' }
   }
@@ -206,6 +206,17 @@ export class Attempt {
         this.#wait.call.quorum !== undefined ||
         host.roster.names.size < verdict.needed)
     return isShort ? { ...verdict, why } : { kind: 'undecided' }
+  }
+
+  /** A new term ends the pause. Otherwise the call could miss each of several terms that follow each other quickly. */
+  #pause(timeoutMs: Millis): Promise<void> {
+    const [{ call }, { council, host }] = [this.#wait, this.#parts]
+    return waitFor({
+      clock: host.clock,
+      waiting: { timeoutMs, signal: call.signal },
+      group: this.#parts.pausesOf(call),
+      begin: ({ resolve }) => council.onNextTerm(resolve),
+    })
   }
 
   /** With equal pauses, two runs would meet again. */
