@@ -112,7 +112,8 @@ class Answer {
         this.#resultsOf(one).every((result) => wanted.includes(result)),
     )
     if (due.length === 0) return
-    const missed = due.findLast((one) => real === undefined || isLater(one, real))
+    const { delayMs } = this.#world.plan
+    const missed = due.findLast((one) => real === undefined || isLater(one, real, delayMs))
     const text = `${says}${real ? ` (${storyOf(real)})` : ''}, and misses ${missed && storyOf(missed)}`
     this.#world.checkThat('history shows the latest run', 'history', call, !missed, text)
     this.#countSituations(due.at(-1) as RealRun)
@@ -285,9 +286,10 @@ function plannedStartOf({ ticks }: Truth, plannedMs: number): number {
   return ticks.find((tick) => tick.plannedMs === plannedMs)?.atMs ?? NEVER
 }
 
-function isLater(one: RealRun, other: RealRun): boolean {
+/** A start travels as an age, so its way to the seats and on to the reader makes it seem later. */
+function isLater(one: RealRun, other: RealRun, delayMs: number): boolean {
   const byStartMs = one.startMs - other.startMs
-  return byStartMs > 0 && (byStartMs > ORDER_MS || one.plannedMs > other.plannedMs)
+  return byStartMs > 0 && (byStartMs > ORDER_MS + 4 * delayMs || one.plannedMs > other.plannedMs)
 }
 
 const timeOf = (plannedMs: number) => new Date(plannedMs).toISOString().slice(11, 19)
