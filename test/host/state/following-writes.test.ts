@@ -334,6 +334,31 @@ describe('the next holder', () => {
       ).toBe(0)
   })
 
+  test('does not wait long for lost writes beside a new one that is still on its way', async () => {
+    const { cluster, n1, n2, n3 } = await started(3)
+    const writeAndLock = (node: typeof n1, price: string) => {
+      prices(node)
+        .set('tea', price, { acks: 1 })
+        .catch(() => {})
+      return cluster.complete(node.lock('tea', () => {}))
+    }
+    await cluster.complete(n1.lock('tea', () => {}))
+    cluster.block('udp', ['n1'])
+    await writeAndLock(n1, '1')
+    await cluster.run(2)
+    cluster.kill('n1')
+    cluster.heal()
+    await cluster.add('n1')
+    await cluster.run(10_000)
+    await cluster.complete(n2.lock('tea', () => {}))
+    cluster.block('udp', ['n3'])
+    await writeAndLock(n2, '2')
+    await cluster.run(2)
+    cluster.heal()
+    const reading = n3.lock('tea', () => priceAt(n3))
+    expect(await cluster.complete(reading, { withinMs: 1000 })).toBe(2)
+  })
+
   test('catches up once for all locks of a killed holder', async () => {
     const { cluster, n1, n3, sleep } = await started(12)
     const keys = upTo(20).map((at) => `tea ${at}`)

@@ -82,9 +82,10 @@ export class EarlierHolders {
     const losses = missing.filter(isLoss)
     const marks = missing.filter((trace): trace is WriteMark => !isLoss(trace))
     const sinceMs = Math.max(...rows.map((row) => row.sinceMs))
+    const oldestMs = Math.min(...rows.map((row) => row.sinceMs))
     const mayBegin = await Promise.all([
       this.#awaitLosses(losses, sinceMs),
-      this.#awaitMarks(marks, sinceMs),
+      this.#awaitMarks(marks, sinceMs, oldestMs),
     ])
     if (mayBegin.includes(false)) return undefined
     for (const row of rows) row.isSeen = true
@@ -129,7 +130,12 @@ export class EarlierHolders {
     return new Set([...names, ...leaves])
   }
 
-  async #awaitMarks(marks: readonly WriteMark[], sinceMs: Millis): Promise<boolean> {
+  /** The oldest trace decides when to catch up, and the newest which catch-up is recent enough. */
+  async #awaitMarks(
+    marks: readonly WriteMark[],
+    sinceMs: Millis,
+    oldestMs: Millis,
+  ): Promise<boolean> {
     const { host, writes } = this.#parts
     if (marks.length === 0) return true
     const waitMs = giveUpMs(host.paths, WAIT_MS)
@@ -137,7 +143,7 @@ export class EarlierHolders {
     const ended = new AbortController()
     const catchUp = async () => {
       const lateMs = marks.every((mark) => this.#lives(mark))
-        ? sinceMs + LIVING_MS - host.clock.now()
+        ? oldestMs + LIVING_MS - host.clock.now()
         : 0
       const pauseMs = silenceMs(host.paths, Math.max(PROMPT_MS, lateMs))
       if (this.#lastAfter(sinceMs) === undefined) await pause(host.clock, pauseMs, ended.signal)
