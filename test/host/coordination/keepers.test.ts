@@ -1,4 +1,4 @@
-// The statuses of two processes with one name may arrive in any order.
+// Statuses may arrive in any order, also from two processes with one name, or from a member that has failed.
 
 import { expect, test } from 'vitest'
 import { hostOf } from '../../../src/host/coordination/base/host.ts'
@@ -20,3 +20,15 @@ test.each([
     expect(keepers.get('n2')?.process).toBe('new')
   },
 )
+
+test('a failed member that has spoken and then gives no answer owns no count', async () => {
+  await using cluster = await simCluster({ nodes: 2 })
+  const host = hostOf(cluster.node('n1'))
+  const keepers = new Keepers(host, () => {})
+  cluster.partition(['n2'])
+  await cluster.until(() => host.roster.isGone('n2'))
+  keepers.noteStatus(['n2', 'process', 'owner', 1])
+  expect(keepers.placement.ownerOf('ann')).toBe('n2')
+  keepers.passOver('n2')
+  expect(keepers.placement.ownerOf('ann')).toBe('n1')
+})

@@ -133,11 +133,12 @@ export class Keepers {
     if (isNews) this.#change(name, { process, role, version })
   }
 
+  /** A member that has failed may have become a keeper again by a message of its own. */
   passOver(name: string): void {
     const { roster } = this.#host
     if (roster.isSelf(name) || this.passedOver.has(name)) return
     if (roster.view(name) === undefined) this.#forget(name)
-    else if (!roster.isGone(name)) this.#change(name, { isPassedOver: true })
+    else if (this.get(name) || !roster.isGone(name)) this.#change(name, { isPassedOver: true })
   }
 
   /** For a member that has no table of counts. */
