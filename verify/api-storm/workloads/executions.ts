@@ -5,6 +5,7 @@ import { NEVER, type Run, votes, type World } from '../world.ts'
 import {
   type Hold,
   hasCouncil,
+  maySplit,
   minimumOf,
   mustBeOutgrown,
   mustExclude,
@@ -77,7 +78,13 @@ export class Executions {
     const world = this.#world
     if (mustExclude(world, this.quorum, hold)) {
       const what = `${this.key}, taken at ${Math.round(hold.fromMs)} ms, ${text} at ${Math.round(world.nowMs)} ms`
-      world.violations.push({ rule: 'duplicates', what })
+      const violation = { rule: 'duplicates', what } as const
+      world.violations.push(violation)
+      // A busy member acts on a verdict one turn before its event shows the split.
+      world.cluster.after(Math.max(0, ...(world.plan.turnsMs ?? [])) + 1, () => {
+        if (maySplit(world, this.quorum, hold.fromMs, world.nowMs))
+          world.violations.splice(world.violations.indexOf(violation), 1)
+      })
     } else world.count(`allowed second run, splitBrain: ${world.plan.splitBrain ?? 'default'}`)
   }
 
