@@ -235,8 +235,12 @@ function hasCause(
   const silent = members.filter((one) => one !== run && !world.isHealthy(sinceMs, gapMs, one, run))
   const followsLateWrites = (line: Line) =>
     line.name === run.name && line.atMs <= gapMs && line.text.startsWith('earlier writes')
+  // Tiny limits evict payloads, and no member knows their topics. The warning comes once a minute.
+  const lacksPayload = ({ atMs, name, text }: Line) =>
+    name === run.name && atMs <= gapMs && atMs > sinceMs && text.startsWith('missed published')
   return (
     hasMissed ||
+    (world.plan.hasTinyLimits && world.log.warnings.some(lacksPayload)) ||
     world.log.warnings.some(followsLateWrites) ||
     2 * silent.length >= members.length ||
     [...new Set(publishes.map((call) => call.run))].some((publisher) => {
