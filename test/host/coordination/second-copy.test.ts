@@ -4,6 +4,7 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { countKeyOf } from '../../../src/adapters/limits/shared-counts.ts'
 import { expressStore } from '../../../src/adapters/limits.ts'
 import { Rendezvous } from '../../../src/host/base/rendezvous.ts'
+import { countsOf } from '../../../src/host/coordination/counts/counts.ts'
 import { QueueSize } from '../../../src/host/network/links/limits.ts'
 import { type SimCluster, virtualStore } from '../../../src/testing/index.ts'
 import { withCouncils } from './council/councils.ts'
@@ -140,6 +141,20 @@ test('hits that a slow owner answers too late count once', async () => {
   await hitAll(cluster, 'n1')
   await cluster.run(5000)
   cluster.busy('n3', 0)
+  await cluster.run(5000)
+  expect(await hitAll(cluster, 'n1')).toEqual([2])
+})
+
+test('hits that a slow owner answers too late still count while its rows have not arrived', async () => {
+  await using cluster = await withLimiters(3)
+  for (const name of ['n1', 'n2']) {
+    const { kept } = countsOf(cluster.node(name))
+    const receive = kept.receive.bind(kept)
+    kept.receive = (row, from) => void (from === 'n3' || receive(row, from))
+  }
+  cluster.busy('n3', 1200)
+  await cluster.run(2500)
+  await hitAll(cluster, 'n1')
   await cluster.run(5000)
   expect(await hitAll(cluster, 'n1')).toEqual([2])
 })

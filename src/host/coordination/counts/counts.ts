@@ -342,6 +342,7 @@ export class Counts {
       this.#open()
       return this.#router.answer(from, body, { isHolder: this.#recalls.holds(from) })
     })
+    courier.handle('undo', (_, body) => this.#router.answerUndo(body))
     courier.handle('rows', (from, body) => this.#takeRows(from, body))
     courier.handle('meet', (_, { awaitsRows }) => {
       const answer = () => ({ isSending: this.#transfers.isBusy, ...this.#news() })

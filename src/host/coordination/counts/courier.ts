@@ -38,7 +38,7 @@ const BLOCK_MS = 50
 const GONE_MAX = 16
 const LOST_MAX = 64
 
-type Op = 'changes' | 'rows' | 'meet' | 'grant' | 'recall' | 'lost'
+type Op = 'changes' | 'undo' | 'rows' | 'meet' | 'grant' | 'recall' | 'lost'
 export type Body = Readonly<Record<string, unknown>>
 type Answer = string | Promise<string>
 type Handler = (from: string, body: Body) => object | Promise<object>

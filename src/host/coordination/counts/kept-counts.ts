@@ -88,6 +88,18 @@ export class KeptCounts {
     return count
   }
 
+  /** Changes a row that may be a copy, and sends it to its keepers. Returns false without that row. */
+  undo(change: Change, now: Millis): boolean {
+    const { table, transfers } = this.#parts
+    const row = table.get(change.key, now)
+    if (row === undefined) return false
+    table.apply(change, now)
+    row.source = row.flush = undefined
+    this.save(change.key, row)
+    transfers.move(change.key, row)
+    return true
+  }
+
   /** The changes of a spent count wait until the storage has it, unless that fails or is behind. */
   #refusalStored(key: string, row: CountRow): Promise<unknown> | undefined {
     if (row.flush === true || row.stamp === 0 || !isRefusing(row)) return undefined

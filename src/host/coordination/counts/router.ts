@@ -149,22 +149,35 @@ export class Router {
       onAnswer(owner, answer)
       if (answer.copies !== undefined && keepers.self.role !== 'none')
         for (const row of listOf(answer.copies, calls.length)) kept.receive(row, owner)
-      if (isLate) this.#undo(calls, outcomes, host.clock.now() - sentMs)
+      if (isLate) this.#undo(owner, calls, outcomes, host.clock.now() - sentMs)
       else end(outcomes)
     }
     courier.send(owner, 'changes', body, read, () => end([]))
   }
 
-  /** An owner that has answered too late has applied changes that the next one applies too. That may hold for an undo as well. */
-  #undo(calls: readonly Call[], outcomes: readonly Outcome[], ageMs: Millis): void {
-    for (const [at, { change }] of calls.entries()) {
-      if (!canUndo(change, outcomes[at], ageMs)) continue
-      const undo = { ...change, hits: -change.hits, over: undefined, isCovered: true }
-      this.send({ change: undo, caller: undefined, onEnd: undefined, sinceMs: undefined })
-    }
+  /** An owner that has answered too late has applied changes that the next one applies too. */
+  #undo(owner: string, calls: readonly Call[], outcomes: readonly Outcome[], ageMs: Millis): void {
+    const changes = calls
+      .filter(({ change }, at) => canUndo(change, outcomes[at], ageMs))
+      .map(({ change }) =>
+        writeChange({ ...change, hits: -change.hits, over: undefined, isCovered: true }),
+      )
+    if (changes.length > 0) void this.#parts.courier.ask(owner, 'undo', { changes }, () => {})
   }
 
   // ---- answering --------------------------------------------------------------------------
+
+  /**
+   * Takes back changes that this node has applied, also if it is no longer their owner. The next one may not have them
+   * yet, and would count too few. It has them if this node has dropped their row.
+   */
+  answerUndo(body: Body): object {
+    const { host, kept } = this.#parts
+    for (const change of listOf(body.changes, BATCH_CHANGES_MAX).map(readChange))
+      if (!kept.undo(change, host.clock.now()))
+        this.send({ change, caller: undefined, onEnd: undefined, sinceMs: undefined })
+    return {}
+  }
 
   /** `others` has the statuses of the owners that the sender has not chosen. */
   answer(from: string, body: Body, news: object): object | Promise<object> {
