@@ -2,7 +2,7 @@
 
 import { isWide, pick } from '../plan.ts'
 import { type Call, type MakeWorkload, NEVER, type Run, type World } from '../world.ts'
-import { firstGrantMs, isConnected } from './conditions.ts'
+import { firstGrantMs, isConnected, stopsIn } from './conditions.ts'
 import { quorumsOf } from './council.ts'
 import { ghostsIn } from './detection.ts'
 import { Executions } from './executions.ts'
@@ -68,10 +68,14 @@ function checkWake(world: World, { call, sections, beganMs }: LockCall): void {
     what: `${sections.key} for ${run.id}`,
     atMs: Math.max(atMs, previous?.untilMs ?? 0),
   }
+  // After the loss of a holder, the next one catches up with all members. A busy one fetches from one at a time.
+  const followsLoss =
+    !isConnected(world, 0, atMs) || stopsIn(world, 0, atMs).some(({ isKilled }) => isKilled)
+  const slackMs = (followsLoss && run.turnMs > 0 ? 2 : 1) * world.slackMs
   world.checkTime(
     'free lock is taken in time',
     free,
     toMs,
-    isNew ? firstGrantMs(world) : WAKE_MS + world.slackMs,
+    isNew ? firstGrantMs(world) : WAKE_MS + slackMs,
   )
 }
