@@ -134,6 +134,20 @@ test('an owner that wakes from a block first collects the hits that others have 
   expect(counts.filter(({ totalHits }) => totalHits <= 5)).toEqual([])
 })
 
+test('a refused client stays refused if its owner ends before the next one has a copy', async () => {
+  await using cluster = await withLimiters(3)
+  const key = KEYS.find((one) => String(ownersOf(cluster, one)) === 'n3,n2') ?? ''
+  const hit = () => cluster.complete(storeOn(cluster, 'n1').increment(key))
+  await hitAll(cluster, 'n1')
+  await cluster.run(3000)
+  cluster.cut('n3', 'n2')
+  for (let at = 0; at < 4; at++) await hit()
+  await cluster.run(100)
+  cluster.crash('n3')
+  await cluster.run(20_000)
+  expect((await hit()).totalHits).toBe(6)
+})
+
 test('hits that a slow owner answers too late count once', async () => {
   await using cluster = await withLimiters(3)
   cluster.busy('n3', 1200)

@@ -194,6 +194,9 @@ export class Transfers {
     // A leaver serves all keepers, so that those need not send the row to each other.
     if (placed === undefined || (isLast && !isWide)) return placement.keepersOf(key, isWide)
     const lacking = new Set(placement.newKeepersOf(key, isWide, placed))
-    return isCurrent(row) ? lacking.add(placement.ownerOf(key) ?? host.selfName) : lacking
+    const owner = placement.ownerOf(key) ?? host.selfName
+    // The former owner may have ended after its copy to this member, and before that to the next owner.
+    const mayBeAhead = isCurrent(row) || (isWide && placed.ownerOf(key) !== owner)
+    return mayBeAhead ? lacking.add(owner) : lacking
   }
 }
