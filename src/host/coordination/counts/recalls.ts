@@ -114,9 +114,9 @@ export class Recalls {
     return [...this.#holderByName.values()].filter(({ share }) => hitsOfShare(limit, share) > 0)
   }
 
-  /** A member that uses a share without holding one has missed a recall. */
+  /** A member that uses a share of this owner without holding one misses its recalls. An inherited share is another owner's. */
   holds(name: string): boolean {
-    return this.#holderByName.has(name)
+    return this.#holderByName.get(name)?.untilMs === NEVER
   }
 
   /** The members to which this owner has granted a share. */
